@@ -52,7 +52,7 @@ func (e *Edge) accept(w http.ResponseWriter, r *http.Request) {
 		e.reject(w, http.StatusServiceUnavailable, wire.CodeBusy.Error("this node has as many connections as it may", 5*time.Second))
 		return
 	}
-	s := &socket{edge: e, codec: jsonCodec{}, born: e.clock(), from: r.RemoteAddr}
+	s := &socket{edge: e, born: e.clock(), from: r.RemoteAddr}
 	s.refs.Store(1)
 	s.set(isBareGo, bareGo(r))
 	h := &hijacked{ResponseWriter: w, s: s}

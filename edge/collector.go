@@ -127,8 +127,8 @@ func (g *collector) replies(s *socket, reply func(n int, p []*wire.Presence, pen
 		}
 		done := i == len(presences) && j == len(pending)
 		r := reply(n, presences[:i], pending[:j], done)
-		b := s.codec.appendReply(newFrame(make([]byte, 0, size+512)), r)
-		list = append(list, sealFrame(b, s.codec.opcode()))
+		b := r.AppendJSON(newFrame(make([]byte, 0, size+512)))
+		list = append(list, sealFrame(b))
 		presences, pending = presences[i:], pending[j:]
 		if done {
 			return list

@@ -307,7 +307,7 @@ func (h *hub) refuseOpen(o *opener, code wire.Code, message string, end ending) 
 		retry = 0
 	}
 	r := &wire.Reply{Id: o.id, Body: &wire.Reply_Error{Error: code.Error(message, retry)}}
-	s.out.release(h.edge.clock(), appendFrame(nil, s.codec.opcode(), s.codec.appendReply(nil, r)))
+	s.out.release(h.edge.clock(), replyFrame(r))
 	h.edge.count.refused.Add(1)
 	s.close(end)
 }

@@ -21,7 +21,7 @@ func (h *hub) contactsChanged(m *link.ContactsChanged) {
 		rows = rows[n:]
 		for _, s := range u.conns() {
 			if s.has(isAttached) {
-				h.post(s, all.frame(s.codec))
+				h.post(s, all.frame())
 			}
 		}
 	}

@@ -49,7 +49,7 @@
 //	edge.go, hub.go, calls.go                                  the process's hubs, their mailbox, questions to shards
 //	cores.go, announce.go, stale.go                            links: who leads, what is told a new leader, what if nobody is heard
 //	interest.go, collector.go, follow.go, links.go             who watches whom, answers for them, what cores say
-//	fanout.go, convert.go, codec.go, frame.go                  a change on its way to many sockets
+//	fanout.go, convert.go, frame.go                            a change on its way to many sockets
 //	sequencer.go                                               the one way out to a client
 //	rooms.go, sight.go                                         who is in a room, and who sees whom there
 package edge

@@ -251,7 +251,7 @@ func (h *hub) emitFrame(s *socket, p *pending, now int64) {
 			continue // its mask has changed meanwhile; the view comes with the new one
 		}
 		only = v
-		b := v.encoded(s.codec)
+		b := v.encoded()
 		h.parts = append(h.parts, b)
 		size += len(b)
 	}
@@ -259,7 +259,7 @@ func (h *hub) emitFrame(s *socket, p *pending, now int64) {
 	if sparse := s.has(isSparse); sparse && len(h.parts) > 1 || !sparse && p.waited && len(h.parts) == 1 {
 		s.set(isSparse, !sparse)
 	}
-	frame, shared := h.presences(s.codec, only)
+	frame, shared := h.presences(only)
 	if len(p.lines) > 0 {
 		h.joined = h.joined[:0]
 		for _, b := range p.lines {
@@ -279,7 +279,7 @@ func (h *hub) emitFrame(s *socket, p *pending, now int64) {
 
 // presences makes one frame of h.parts; only is the view if there is just one. A frame that is not shared
 // is valid until the next.
-func (h *hub) presences(c codec, only *encodedView) (frame []byte, shared bool) {
+func (h *hub) presences(only *encodedView) (frame []byte, shared bool) {
 	n := len(h.parts)
 	if n == 0 {
 		return nil, false
@@ -287,11 +287,11 @@ func (h *hub) presences(c codec, only *encodedView) (frame []byte, shared bool) 
 	h.edge.count.deliveries.Add(int64(n))
 	h.edge.count.frames.Add(1)
 	if n == 1 {
-		return only.framed(c), true
+		return only.framed(), true
 	}
-	b := c.appendPresences(newFrame(h.scratch), h.parts...)
+	b := wire.AppendPresencePush(newFrame(h.scratch), h.parts...)
 	h.scratch = b[:0]
-	return sealFrame(b, c.opcode()), false
+	return sealFrame(b), false
 }
 
 // post writes a frame that nobody may change along with what else this turn has for the socket:
@@ -313,7 +313,7 @@ func (h *hub) post(s *socket, frame []byte) {
 // answer posts the reply to a command that asked for one.
 func (h *hub) answer(s *socket, r *wire.Reply) {
 	if r.Id != 0 {
-		h.post(s, sealFrame(s.codec.appendReply(newFrame(nil), r), s.codec.opcode()))
+		h.post(s, replyFrame(r))
 	}
 }
 

@@ -30,11 +30,11 @@ func appendHeader(b []byte, op byte, n int) []byte {
 	return binary.BigEndian.AppendUint64(append(b, op, 127), uint64(n))
 }
 
-// sealFrame puts the header before a payload that was built behind maxHeader spare
+// sealFrame puts the header before a text that was built behind maxHeader spare
 // bytes, and returns the frame within b.
-func sealFrame(b []byte, op byte) []byte {
+func sealFrame(b []byte) []byte {
 	var h [maxHeader]byte
-	head := appendHeader(h[:0], op, len(b)-maxHeader)
+	head := appendHeader(h[:0], opText, len(b)-maxHeader)
 	start := maxHeader - len(head)
 	copy(b[start:], head)
 	return b[start:]
@@ -49,6 +49,8 @@ func newFrame(b []byte) []byte {
 	}
 	return append(b[:0], spareHeader[:]...)
 }
+
+func replyFrame(r *wire.Reply) []byte { return sealFrame(r.AppendJSON(newFrame(nil))) }
 
 func closeFrame(code wire.CloseCode) []byte {
 	payload := binary.BigEndian.AppendUint16(nil, uint16(code))

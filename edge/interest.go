@@ -438,24 +438,24 @@ type encodedView struct {
 	term    uint64
 	version uint64
 	view    *link.View // nil: offline with nothing to show
-	entry   [codecs][]byte
-	frame   [codecs][]byte
+	entry   []byte
+	frame   []byte
 }
 
-func (v *encodedView) encoded(c codec) []byte {
-	b := &v.entry[c.number()]
-	if *b == nil {
-		*b = c.appendPresence(nil, presenceOf(v.user, v.term, v.version, v.view))
+// encoded is the view as a part of a frame, which goes into those of many sockets.
+func (v *encodedView) encoded() []byte {
+	if v.entry == nil {
+		v.entry = presenceOf(v.user, v.term, v.version, v.view).AppendJSON(nil)
 	}
-	return *b
+	return v.entry
 }
 
 // framed is the frame that carries this view alone.
-func (v *encodedView) framed(c codec) []byte {
-	b := &v.frame[c.number()]
-	if *b == nil {
-		e := v.encoded(c)
-		*b = sealFrame(c.appendPresences(newFrame(make([]byte, 0, len(e)+wire.PresencePushOverhead+maxHeader)), e), c.opcode())
+func (v *encodedView) framed() []byte {
+	if v.frame == nil {
+		e := v.encoded()
+		b := newFrame(make([]byte, 0, len(e)+wire.PresencePushOverhead+maxHeader))
+		v.frame = sealFrame(wire.AppendPresencePush(b, e))
 	}
-	return *b
+	return v.frame
 }

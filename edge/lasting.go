@@ -128,7 +128,7 @@ func (h *hub) tellOfRoom(key presence.Key, s *socket, cast *broadcast) {
 			h.catchUp(s)
 		}
 	case h.pend[s.idx].answers(): // one write with what else there is, such as the answer to who has said it
-		h.post(s, cast.frame(s.codec))
+		h.post(s, cast.frame())
 	default:
 		cast.to(s)
 	}

@@ -189,7 +189,7 @@ func (h *hub) self(term uint64, v *link.SelfView) {
 		if all == nil {
 			all = newBroadcast(&wire.Push{Self: selfOf(term, v)})
 		}
-		h.post(s, all.frame(s.codec))
+		h.post(s, all.frame())
 	}
 }
 

@@ -217,7 +217,7 @@ func (s *socket) readMessage(r io.Reader, b []byte) (_ []byte, err error) {
 // handle takes one message of the peer.
 func (s *socket) handle(typ websocket.MessageType, b []byte) {
 	s.heard.Store(s.edge.clock())
-	if (typ == websocket.MessageBinary) != s.codec.binary() {
+	if typ == websocket.MessageBinary {
 		s.close(closeDecode)
 		return
 	}
@@ -229,17 +229,34 @@ func (s *socket) handle(typ websocket.MessageType, b []byte) {
 		}
 		return
 	}
-	err := s.codec.decode(b, func(c *wire.Command, bad *wire.FieldError) bool {
-		if s.phase() == fresh {
-			s.open(c, bad)
-		} else {
-			s.command(c, bad)
-		}
-		return s.phase() < closing
-	})
-	if err != nil {
+	if s.takeLines(b) != nil {
 		s.close(closeDecode)
 	}
+}
+
+// takeLines takes the commands of a frame. A bad field is its command's matter; an error is the frame's.
+func (s *socket) takeLines(frame []byte) error {
+	lines, err := wire.Lines(frame)
+	if err != nil {
+		return err
+	}
+	for line := range lines {
+		c := new(wire.Command)
+		err := wire.Decode(line, c)
+		bad, _ := err.(*wire.FieldError)
+		switch {
+		case err != nil && bad == nil:
+			return err
+		case s.phase() == fresh:
+			s.open(c, bad)
+		default:
+			s.command(c, bad)
+		}
+		if s.phase() >= closing {
+			break
+		}
+	}
+	return nil
 }
 
 // command checks one command of an authenticated socket and gives it to the home hub, or answers it

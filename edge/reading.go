@@ -128,7 +128,7 @@ func (s *socket) outboxFrames(p *wire.OutboxPush) (list [][]byte) {
 		var first *wire.OutboxPush
 		first, p = cutOutbox(p, replyRoom)
 		r := &wire.Reply{Body: &wire.Reply_Push{Push: &wire.Push{Outbox: first}}}
-		list = append(list, sealFrame(s.codec.appendReply(newFrame(nil), r), s.codec.opcode()))
+		list = append(list, replyFrame(r))
 	}
 	return list
 }

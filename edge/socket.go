@@ -29,7 +29,6 @@ const (
 const (
 	isAway       = 1 << iota // the device's user is away
 	isInactive               // the application is in the background
-	hasVisible               // the client has named the watched users on its screen
 	isAttached               // the core has confirmed the session
 	isSparse                 // it waited and got a single view: waiting does not pay
 	isBareGo                 // its User-Agent is that of Go itself
@@ -41,13 +40,12 @@ const (
 // socket is one conn of a client and the session it carries. It is kept below 500 bytes:
 // no maps, closures, timers or goroutines.
 type socket struct {
-	edge  *Edge
-	codec codec
-	ws    *websocket.Conn
-	in    netpoll.Source
-	nc    netpoll.Conn
-	br    *bufio.Reader
-	out   sequencer
+	edge *Edge
+	ws   *websocket.Conn
+	in   netpoll.Source
+	nc   netpoll.Conn
+	br   *bufio.Reader
+	out  sequencer
 
 	from   string // address of the client
 	conn   uint64
@@ -161,8 +159,8 @@ func (s *socket) wake(hubs uint64) {
 // send writes one reply or push of this socket alone.
 func (s *socket) send(r *wire.Reply) {
 	buf := frames.get()
-	b := s.codec.appendReply(newFrame(*buf), r)
-	s.deliver(sealFrame(b, s.codec.opcode()), false)
+	b := r.AppendJSON(newFrame(*buf))
+	s.deliver(sealFrame(b), false)
 	frames.put(buf, b)
 }
 
@@ -237,7 +235,7 @@ func (s *socket) closeWith(why ending, reason string) {
 	push := &wire.Reply{Body: &wire.Reply_Push{Push: &wire.Push{Disconnect: &wire.DisconnectPush{
 		Code: uint32(why.code), Reason: reason, Reconnect: why.code.Reconnect(), RetryAfterMs: uint64(why.retry.Milliseconds()),
 	}}}}
-	s.out.finish(now, appendFrame(nil, s.codec.opcode(), s.codec.appendReply(nil, push)), closeFrame(why.code))
+	s.out.finish(now, replyFrame(push), closeFrame(why.code))
 	s.edge.count.closes.add(why.code)
 	s.ended(from, why.cause)
 	s.edge.wheel.arm(s, now+closeAfter)

@@ -35,7 +35,7 @@ func (h *hub) lapsed(m *lapsed) {
 		for len(list) > 0 {
 			n := min(len(list), lapsedChunk)
 			h.edge.count.lapsed.Add(int64(n))
-			h.post(s, newBroadcast(&wire.Push{Presence: list[:n]}).frame(s.codec))
+			h.post(s, newBroadcast(&wire.Push{Presence: list[:n]}).frame())
 			list = list[n:]
 		}
 	}

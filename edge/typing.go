@@ -153,21 +153,19 @@ func (h *hub) typingOut(n uint32, t *link.TypingOut) {
 	}
 }
 
-// broadcast is a push for many sockets, encoded once per codec.
+// broadcast is a push for many sockets, encoded once.
 type broadcast struct {
-	push   *wire.Push
-	frames [codecs][]byte
+	push    *wire.Push
+	encoded []byte
 }
 
 func newBroadcast(p *wire.Push) *broadcast { return &broadcast{push: p} }
 
-func (c *broadcast) to(s *socket) { s.deliver(c.frame(s.codec), true) }
+func (c *broadcast) to(s *socket) { s.deliver(c.frame(), true) }
 
-func (c *broadcast) frame(codec codec) []byte {
-	b := &c.frames[codec.number()]
-	if *b == nil {
-		payload := codec.appendReply(newFrame(nil), &wire.Reply{Body: &wire.Reply_Push{Push: c.push}})
-		*b = sealFrame(payload, codec.opcode())
+func (c *broadcast) frame() []byte {
+	if c.encoded == nil {
+		c.encoded = replyFrame(&wire.Reply{Body: &wire.Reply_Push{Push: c.push}})
 	}
-	return *b
+	return c.encoded
 }
