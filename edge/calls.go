@@ -41,9 +41,7 @@ func (h *hub) expect(shard uint32, class int, answer func(*link.Down)) uint64 {
 	h.calls[n] = &call{answer: answer, shard: shard}
 	q := &h.queues[class]
 	q.list = append(q.list, deadline{at, n})
-	if h.armed > at {
-		h.armed = 0
-	}
+	h.sooner(at)
 	return n
 }
 

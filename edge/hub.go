@@ -336,16 +336,15 @@ func (h *hub) tick() {
 }
 
 // arm sets the timer for the next thing that is due, if any. It wakes early rather than being set again.
+//
+// One timer serves four lists. In one heap each call and each delivery that is put off would cost log n: calls and
+// connects are in order as they come, and the ring sorts by slots.
 func (h *hub) arm() {
-	next := h.ring.next()
-	if at := h.nextExpiry(); at != 0 && (next == 0 || at < next) {
-		next = at
-	}
-	if at := h.crowd.next(); at != 0 && (next == 0 || at < next) {
-		next = at
-	}
-	if at := h.sayAt; at != 0 && (next == 0 || at < next) {
-		next = at
+	var next int64
+	for _, at := range [...]int64{h.ring.next(), h.nextExpiry(), h.crowd.next(), h.sayAt} {
+		if at != 0 && (next == 0 || at < next) {
+			next = at
+		}
 	}
 	if next == 0 {
 		return
