@@ -125,7 +125,7 @@ func (s *shardActor) restart(out *outlet, version uint64) {
 	s.users, s.rooms, s.own = map[presence.Key]*activation{}, map[presence.Key]*activation{}, map[core.Actor]*activation{}
 	s.follows, s.waiting = follows{}, map[core.Actor][]waitingInput{}
 	s.announcing = map[presence.Edge]*roomsAnnounced{}
-	s.due, s.armed, s.deferred = nil, time.Time{}, false
+	s.due, s.armed, s.deferred = deadlines{}, time.Time{}, false
 	online := s.scanOnline()
 	edges, all := n.awaited()
 	s.core = presence.NewShard(n.cfg.Presence, n.names,

@@ -207,14 +207,14 @@ func (s *Shard) app(name string) *app {
 // reap forgets a user whom nobody asks for: what the user shows offline is stored.
 func (s *Shard) reap(u *watchedUser) {
 	if u.watches.n == 0 && len(u.holders) == 0 && !u.active && u.state() == Offline && !u.owesAnswer && !u.presumed {
-		s.clearExpiry(u)
+		s.expiries.Remove(u)
 		delete(s.users, u.key)
 	}
 }
 
 // send routes an input to the user's activation.
 func (s *Shard) send(u *watchedUser, in Input, out *Effects) {
-	s.clearExpiry(u)
+	s.expiries.Remove(u)
 	u.active = true
 	u.routed++
 	out.Users = append(out.Users, ToUser{u.key, in})
