@@ -37,10 +37,12 @@ var rules = map[string]rule{
 	},
 	"actors/actorstest": {module: []string{"actors/core", "actors/link", "actors/row"}, thirdParty: []string{"google.golang.org/protobuf"}},
 	"actors/row": {
-		module:     []string{"actors/core", "actors/presence", "clients/wire"},
+		module:     []string{"actors/core", "actors/presence", "clients/wire", "persistence/packed"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
+	"persistence/packed": {},
 	"persistence": {
+		module:     []string{"persistence/packed"},
 		thirdParty: []string{"github.com/cockroachdb/pebble/v2", "go.etcd.io/raft/v3/raftpb", "google.golang.org/protobuf", "github.com/google/uuid"},
 	},
 	"cluster": {

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/persistence"
+	"muster/persistence/packed"
 )
 
 // apply turns committed entries into rows and the group's next state: one batch. It returns the last index.
@@ -174,9 +175,9 @@ func (g *group) applyChange(s *persistence.State, e *raftpb.Entry) {
 	}
 	s.Conf = g.raft.ApplyConfChange(&cc)
 	if len(cc.GetContext()) > 0 {
-		r := reader{b: cc.GetContext()}
-		s.Members = append(slices.Clone(s.Members), r.members()...)
-		if r.bad {
+		r := packed.Reader{Rest: cc.GetContext()}
+		s.Members = append(slices.Clone(s.Members), readMembers(&r)...)
+		if r.Bad {
 			panic(fmt.Sprintf("cluster: I2: group %d: entry %d: bad context", g.id, e.GetIndex()))
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"muster/persistence"
+	"muster/persistence/packed"
 )
 
 const (
@@ -87,92 +88,37 @@ func appendBytes(b, p []byte) []byte {
 
 // decodeCommand shares b's memory.
 func decodeCommand(b []byte) (c command, err error) {
-	r := reader{b: b}
-	if v := r.byte(); v != commandVersion {
+	r := packed.Reader{Rest: b}
+	if v := r.Byte(); v != commandVersion {
 		return c, newer("version", v, commandVersion)
 	}
-	c.term, c.at, c.seq, c.mark.index = r.uvarint(), r.varint(), r.uvarint(), r.uvarint()
+	c.term, c.at, c.seq, c.mark.index = r.Uvarint(), r.Varint(), r.Uvarint(), r.Uvarint()
 	if c.mark.index != 0 {
-		c.mark.hash = r.uint64()
+		c.mark.hash = r.Uint64()
 	}
-	n := r.uvarint()
-	if n > uint64(len(r.b))/2 { // an op takes two bytes at least
+	n := r.Uvarint()
+	if n > uint64(len(r.Rest))/2 { // an op takes two bytes at least
 		return command{}, ErrCommand
 	}
 	c.ops = make([]persistence.Op, 0, n)
 	for range n {
-		kind := r.byte()
-		op := persistence.Op{Key: r.bytes()}
+		kind := r.Byte()
+		op := persistence.Op{Key: r.Bytes()}
 		switch kind {
 		case opPut:
-			op.Value = r.bytes()
+			op.Value = r.Bytes()
 		case opDelete:
 		case opDeleteRange:
-			op.End = r.bytes()
+			op.End = r.Bytes()
 		default:
 			return command{}, newer("change of kind", kind, lastOp)
 		}
 		c.ops = append(c.ops, op)
 	}
-	if r.bad || len(r.b) != 0 {
+	if !r.Done() {
 		return command{}, ErrCommand
 	}
 	return c, nil
-}
-
-// reader takes fields off b; bad says that one was missing.
-type reader struct {
-	b   []byte
-	bad bool
-}
-
-func (r *reader) take(n uint64) []byte {
-	if r.bad || n > uint64(len(r.b)) {
-		r.bad, r.b = true, nil
-		return nil
-	}
-	p := r.b[:n:n]
-	r.b = r.b[n:]
-	return p
-}
-
-func (r *reader) byte() byte {
-	if p := r.take(1); p != nil {
-		return p[0]
-	}
-	return 0
-}
-
-func (r *reader) uint64() uint64 {
-	if p := r.take(8); p != nil {
-		return binary.BigEndian.Uint64(p)
-	}
-	return 0
-}
-
-func (r *reader) uvarint() uint64 {
-	v, n := binary.Uvarint(r.b)
-	if n <= 0 {
-		r.bad, r.b = true, nil
-		return 0
-	}
-	r.b = r.b[n:]
-	return v
-}
-
-func (r *reader) varint() int64 {
-	v, n := binary.Varint(r.b)
-	if n <= 0 {
-		r.bad, r.b = true, nil
-		return 0
-	}
-	r.b = r.b[n:]
-	return v
-}
-
-// bytes is never nil unless the reader went bad.
-func (r *reader) bytes() []byte {
-	return r.take(r.uvarint())
 }
 
 // baseVersion is of what a snapshot says beside the rows.
@@ -188,12 +134,12 @@ func encodeBase(s *persistence.State) []byte {
 }
 
 func decodeBase(b []byte) (s persistence.State, from uint64, err error) {
-	r := reader{b: b}
-	if v := r.byte(); v != baseVersion {
+	r := packed.Reader{Rest: b}
+	if v := r.Byte(); v != baseVersion {
 		return s, 0, newer("snapshot of version", v, baseVersion)
 	}
-	s.Hash, s.At, s.Generation, s.Members, from = r.uint64(), r.varint(), r.uvarint(), r.members(), r.uvarint()
-	if r.bad || len(r.b) != 0 {
+	s.Hash, s.At, s.Generation, s.Members, from = r.Uint64(), r.Varint(), r.Uvarint(), readMembers(&r), r.Uvarint()
+	if !r.Done() {
 		return persistence.State{}, 0, ErrCommand
 	}
 	return s, from, nil
@@ -208,14 +154,14 @@ func appendMembers(b []byte, ms []persistence.Member) []byte {
 	return b
 }
 
-func (r *reader) members() (ms []persistence.Member) {
-	n := r.uvarint()
-	if n > uint64(len(r.b))/2 {
-		r.bad = true
+func readMembers(r *packed.Reader) (ms []persistence.Member) {
+	n := r.Uvarint()
+	if n > uint64(len(r.Rest))/2 {
+		r.Fail()
 		return nil
 	}
 	for range n {
-		ms = append(ms, persistence.Member{Replica: r.uvarint(), Node: r.uvarint()})
+		ms = append(ms, persistence.Member{Replica: r.Uvarint(), Node: r.Uvarint()})
 	}
 	return ms
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/persistence/packed"
 )
 
 // BackupOrigin is the first chunk of a backup: of which store it is and when it was taken.
@@ -200,8 +202,8 @@ func (s *Store) restore(sr *streamReader, id Identity, sum *Summary) error {
 			}
 			sum.Groups++
 		case chunkLast:
-			d := decoder{b: b}
-			if n := d.uvarint(); d.end() != nil || n != uint64(sum.Groups) {
+			d := packed.Reader{Rest: b}
+			if n := d.Uvarint(); !d.Done() || n != uint64(sum.Groups) {
 				return damaged("%d groups came, %d were sent", sum.Groups, n)
 			}
 			if _, err := io.ReadFull(sr.r, make([]byte, 1)); !errors.Is(err, io.EOF) {

@@ -3,10 +3,11 @@ package persistence
 import (
 	"encoding/binary"
 	"encoding/json"
-	"math"
 	"math/bits"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/persistence/packed"
 )
 
 // Every value begins with the version of its codec. A version this code does not know
@@ -57,28 +58,28 @@ func decodeState(b []byte) (s State, err error) {
 		return State{}, err
 	}
 	for _, v := range []*uint64{&s.Applied, &s.AppliedTerm, &s.Truncated, &s.TruncatedTerm, &s.Replica, &s.Generation} {
-		*v = d.uvarint()
+		*v = d.Uvarint()
 	}
-	s.Hash = d.fixed64()
-	s.At = d.varint()
-	if n := d.count(maxMembers); n > 0 {
+	s.Hash = d.Uint64()
+	s.At = d.Varint()
+	if n := d.Count(maxMembers); n > 0 {
 		s.Members = make([]Member, n)
 		for i := range s.Members {
-			s.Members[i] = Member{Replica: d.uvarint(), Node: d.uvarint()}
+			s.Members[i] = Member{Replica: d.Uvarint(), Node: d.Uvarint()}
 		}
 	}
 	s.Conf = &raftpb.ConfState{}
 	for _, ids := range []*[]uint64{&s.Conf.Voters, &s.Conf.Learners, &s.Conf.VotersOutgoing, &s.Conf.LearnersNext} {
-		if n := d.count(maxVoters); n > 0 {
+		if n := d.Count(maxVoters); n > 0 {
 			*ids = make([]uint64, n)
 			for i := range *ids {
-				(*ids)[i] = d.uvarint()
+				(*ids)[i] = d.Uvarint()
 			}
 		}
 	}
-	leave := d.octet()
+	leave := d.Byte()
 	if leave > 1 {
-		d.bad = true
+		d.Fail()
 	}
 	autoLeave := leave == 1
 	s.Conf.AutoLeave = &autoLeave
@@ -98,7 +99,7 @@ func decodeHard(b []byte) (*raftpb.HardState, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := hardState(d.uvarint(), d.uvarint(), d.uvarint())
+	h := hardState(d.Uvarint(), d.Uvarint(), d.Uvarint())
 	return h, d.end()
 }
 
@@ -124,13 +125,13 @@ func decodeEntry(index uint64, b []byte) (*raftpb.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	kind, term := raftpb.EntryType(d.octet()), d.uvarint()
-	if d.bad || kind < raftpb.EntryNormal || kind > raftpb.EntryConfChangeV2 {
+	kind, term := raftpb.EntryType(d.Byte()), d.Uvarint()
+	if d.Bad || kind < raftpb.EntryNormal || kind > raftpb.EntryConfChangeV2 {
 		return nil, fail(ErrCorrupt, nil, "log entry %d cannot be read", index)
 	}
 	e := &raftpb.Entry{Index: &index, Term: &term, Type: &kind}
-	if len(d.b) > 0 {
-		e.Data = append([]byte(nil), d.b...)
+	if len(d.Rest) > 0 {
+		e.Data = append([]byte(nil), d.Rest...)
 	}
 	return e, nil
 }
@@ -157,15 +158,14 @@ func decodeTombstone(b []byte) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	next := d.uvarint()
+	next := d.Uvarint()
 	return next, d.end()
 }
 
-// decoder reads a value front to back; after the first failure everything reads as 0.
+// decoder reads a value, and says in its error what that was.
 type decoder struct {
-	b    []byte
+	packed.Reader
 	what string
-	bad  bool
 }
 
 func decode(b []byte, version byte, what string) (*decoder, error) {
@@ -175,67 +175,12 @@ func decode(b []byte, version byte, what string) (*decoder, error) {
 	if b[0] > version {
 		return nil, fail(ErrNewer, nil, "a %s was written by a newer version (%d, this one knows %d)", what, b[0], version)
 	}
-	return &decoder{b: b[1:], what: what}, nil
+	return &decoder{packed.Reader{Rest: b[1:]}, what}, nil
 }
 
 func (d *decoder) end() error {
-	if d.bad || len(d.b) != 0 {
+	if !d.Done() {
 		return fail(ErrCorrupt, nil, "a %s cannot be read", d.what)
 	}
 	return nil
-}
-
-// take returns the next n bytes, a view.
-func (d *decoder) take(n uint64) []byte {
-	if d.bad || n > uint64(len(d.b)) {
-		d.bad, d.b = true, nil
-		return nil
-	}
-	v := d.b[:n:n]
-	d.b = d.b[n:]
-	return v
-}
-
-func (d *decoder) octet() byte {
-	if v := d.take(1); v != nil {
-		return v[0]
-	}
-	return 0
-}
-
-func (d *decoder) fixed64() uint64 {
-	if v := d.take(8); v != nil {
-		return binary.BigEndian.Uint64(v)
-	}
-	return 0
-}
-
-func (d *decoder) uvarint() uint64 {
-	v, n := binary.Uvarint(d.b)
-	if n <= 0 {
-		d.bad, d.b = true, nil
-		return 0
-	}
-	d.b = d.b[n:]
-	return v
-}
-
-func (d *decoder) varint() int64 {
-	v, n := binary.Varint(d.b)
-	if n <= 0 {
-		d.bad, d.b = true, nil
-		return 0
-	}
-	d.b = d.b[n:]
-	return v
-}
-
-// count reads a length of at most max.
-func (d *decoder) count(limit uint64) int {
-	n := d.uvarint()
-	if n > limit || n > math.MaxInt32 {
-		d.bad, d.b = true, nil
-		return 0
-	}
-	return int(n)
 }

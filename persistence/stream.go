@@ -8,6 +8,8 @@ import (
 	"io"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"muster/persistence/packed"
 )
 
 // A stream carries rows between stores: one group's (a snapshot) or all groups' (a
@@ -203,10 +205,10 @@ type groupHead struct {
 }
 
 func decodeGroupHead(b []byte, withHard bool) (h groupHead, err error) {
-	d := decoder{b: b}
-	g := d.uvarint()
-	state, hard := d.take(d.uvarint()), d.take(d.uvarint())
-	if d.end() != nil || g > 1<<32-1 || (len(hard) > 0) != withHard {
+	d := packed.Reader{Rest: b}
+	g := d.Uvarint()
+	state, hard := d.Bytes(), d.Bytes()
+	if !d.Done() || g > 1<<32-1 || (len(hard) > 0) != withHard {
 		return h, damaged("a group cannot be read")
 	}
 	h.group = uint32(g)
@@ -228,17 +230,17 @@ func (s *streamReader) rows(put func(inner, value []byte) error) error {
 		if err != nil {
 			return err
 		}
-		d := decoder{b: b}
+		d := packed.Reader{Rest: b}
 		switch kind {
 		case chunkEnd:
-			if want := d.uvarint(); d.end() != nil || want != n {
+			if want := d.Uvarint(); !d.Done() || want != n {
 				return damaged("%d rows came, %d were sent", n, want)
 			}
 			return nil
 		case chunkRows:
-			for len(d.b) > 0 {
-				key, value := d.take(d.uvarint()), d.take(d.uvarint())
-				if d.bad || n > 0 && bytes.Compare(key, last) <= 0 {
+			for len(d.Rest) > 0 {
+				key, value := d.Bytes(), d.Bytes()
+				if d.Bad || n > 0 && bytes.Compare(key, last) <= 0 {
 					return damaged("rows cannot be read")
 				}
 				if err := put(key, value); err != nil {

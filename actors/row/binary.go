@@ -48,17 +48,17 @@ func DecodeProfile(v []byte) (p Profile, err error) {
 	if err != nil {
 		return p, err
 	}
-	flags := r.byte()
+	flags := r.Byte()
 	p.More = flags&bitMore != 0
 	if p.Marked = flags&bitMarked != 0; !p.Marked {
 		return p, r.end()
 	}
 	p.Marker.Online = flags&bitOnline != 0
-	p.Marker.Reason = presence.Reason(r.byte())
-	seen := r.signed()
+	p.Marker.Reason = presence.Reason(r.Byte())
+	seen := r.Varint()
 	p.Marker.LastSeen = instant(seen)
-	p.Marker.LastConnected = instant(seen + r.signed())
-	p.Marker.Since = instant(seen + r.signed())
+	p.Marker.LastConnected = instant(seen + r.Varint())
+	p.Marker.Since = instant(seen + r.Varint())
 	if m := &p.Marker; m.Online && flags&bitInput == 0 { // the first release kept when the user was seen before coming online
 		m.LastSeen = m.Since
 	}
@@ -80,22 +80,12 @@ func decodeOutbox(_ presence.RecordRow, v []byte) (o presence.OutboxSet, err err
 	if err != nil {
 		return o, err
 	}
-	o.Epoch = r.fixed()
-	o.Head, o.Trimmed = r.unsigned(), r.unsigned()
-	for len(r.rest) > 0 {
-		o.Gaps = append(o.Gaps, presence.Gap{From: r.unsigned(), To: r.unsigned(), Reason: presence.GapReason(r.byte())})
+	o.Epoch = r.Uint64()
+	o.Head, o.Trimmed = r.Uvarint(), r.Uvarint()
+	for len(r.Rest) > 0 {
+		o.Gaps = append(o.Gaps, presence.Gap{From: r.Uvarint(), To: r.Uvarint(), Reason: presence.GapReason(r.Byte())})
 	}
 	return o, r.end()
-}
-
-func (r *reader) fixed() uint64 {
-	if len(r.rest) < 8 {
-		r.fail()
-		return 0
-	}
-	n := binary.BigEndian.Uint64(r.rest)
-	r.rest = r.rest[8:]
-	return n
 }
 
 func encodePosition(c presence.CursorSet) []byte {
@@ -108,8 +98,8 @@ func decodePosition(at presence.RecordRow, v []byte) (c presence.CursorSet, err 
 	if err != nil {
 		return c, err
 	}
-	c.Device, c.Epoch = at.ID, r.fixed()
-	c.Offset, c.Seen = r.unsigned(), uint32(r.unsigned())
+	c.Device, c.Epoch = at.ID, r.Uint64()
+	c.Offset, c.Seen = r.Uvarint(), uint32(r.Uvarint())
 	return c, r.end()
 }
 
@@ -125,8 +115,8 @@ func DecodeDedupe(v []byte) (*presence.Known, error) {
 	if err != nil {
 		return nil, err
 	}
-	k := &presence.Known{Epoch: r.fixed(), Digest: r.fixed(), Offset: r.unsigned()}
-	k.At = instant(r.signed())
+	k := &presence.Known{Epoch: r.Uint64(), Digest: r.Uint64(), Offset: r.Uvarint()}
+	k.At = instant(r.Varint())
 	return k, r.end()
 }
 
@@ -179,31 +169,30 @@ func DecodeEntry(offset uint64, v []byte) (put presence.EntryPut, body []byte, e
 	}
 	e := &put.Entry
 	e.Offset = offset
-	e.Type, e.Class = presence.EntryType(r.byte()), presence.Urgency(r.byte())
-	flags := r.byte()
+	e.Type, e.Class = presence.EntryType(r.Byte()), presence.Urgency(r.Byte())
+	flags := r.Byte()
 	e.AnyDevice = flags&bitAnyDevice != 0
-	at := r.signed()
-	e.At, e.Until = instant(at), instant(at+r.signed())
+	at := r.Varint()
+	e.At, e.Until = instant(at), instant(at+r.Varint())
 	e.Sender, e.ClientID, e.Collapse = r.text(), r.text(), r.text()
 	if flags&bitHours != 0 {
-		n := r.unsigned()
-		if n > uint64(len(r.rest))/2 { // an hour takes two bytes at least
+		n := r.Uvarint()
+		if n > uint64(len(r.Rest))/2 { // an hour takes two bytes at least
 			return put, nil, errShort
 		}
 		put.Hours = make([]presence.HourCount, n)
 		for i := range put.Hours {
-			put.Hours[i] = presence.HourCount{Hour: uint32(r.unsigned()), Rows: uint16(r.unsigned())}
+			put.Hours[i] = presence.HourCount{Hour: uint32(r.Uvarint()), Rows: uint16(r.Uvarint())}
 		}
 		if flags&bitFloor != 0 {
-			n := copy(put.Floor[:], r.rest)
-			r.rest, r.bad = r.rest[n:], r.bad || n < len(put.Floor)
+			copy(put.Floor[:], r.Take(uint64(len(put.Floor))))
 		}
 	}
-	e.Size = len(r.rest)
-	if r.bad {
+	e.Size = len(r.Rest)
+	if r.Bad {
 		return put, nil, errShort
 	}
-	return put, r.rest, nil
+	return put, r.Rest, nil
 }
 
 func encodeRelation(r presence.RelationSet) []byte {
@@ -215,8 +204,8 @@ func decodeRelation(at presence.RecordRow, v []byte) (s presence.RelationSet, er
 	if err != nil {
 		return s, err
 	}
-	s.Other, s.Relation = at.ID, presence.Relation(r.byte())
-	s.Asked, s.Heard = r.unsigned(), r.unsigned()
+	s.Other, s.Relation = at.ID, presence.Relation(r.Byte())
+	s.Asked, s.Heard = r.Uvarint(), r.Uvarint()
 	return s, r.end()
 }
 
@@ -234,7 +223,7 @@ func DecodeCounters(v []byte) (c Counters, err error) {
 	if err != nil {
 		return c, err
 	}
-	c.Transfers, c.Events = r.unsigned(), r.unsigned()
+	c.Transfers, c.Events = r.Uvarint(), r.Uvarint()
 	return c, r.end()
 }
 
@@ -252,7 +241,7 @@ func DecodeFloor(v []byte) (f Floor, err error) {
 	if err != nil {
 		return f, err
 	}
-	f.Generation, f.Seq = r.unsigned(), r.unsigned()
+	f.Generation, f.Seq = r.Uvarint(), r.Uvarint()
 	return f, r.end()
 }
 
@@ -265,7 +254,7 @@ func DecodeCursor(v []byte) (seq uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	seq = r.unsigned()
+	seq = r.Uvarint()
 	return seq, r.end()
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+
+	"muster/persistence/packed"
 )
 
 // Oldest is the oldest that this build can write: that of the minor version before.
@@ -87,64 +89,18 @@ func unsigned(b []byte, n uint64) []byte { return binary.AppendUvarint(b, n) }
 func signed(b []byte, n int64) []byte    { return binary.AppendVarint(b, n) }
 func text(b []byte, s string) []byte     { return append(unsigned(b, uint64(len(s))), s...) }
 
-// reader takes a value apart. After a fault all it gives is zero.
-type reader struct {
-	rest []byte
-	bad  bool
-}
+// reader takes a row's value apart.
+type reader struct{ packed.Reader }
 
 func read(v []byte) (*reader, error) {
 	rest, err := open(v)
-	return &reader{rest: rest}, err
+	return &reader{packed.Reader{Rest: rest}}, err
 }
 
-func (r *reader) fail() {
-	r.bad, r.rest = true, nil
-}
-
-func (r *reader) byte() byte {
-	if len(r.rest) == 0 {
-		r.fail()
-		return 0
-	}
-	b := r.rest[0]
-	r.rest = r.rest[1:]
-	return b
-}
-
-func (r *reader) unsigned() uint64 {
-	n, size := binary.Uvarint(r.rest)
-	if size <= 0 {
-		r.fail()
-		return 0
-	}
-	r.rest = r.rest[size:]
-	return n
-}
-
-func (r *reader) signed() int64 {
-	n, size := binary.Varint(r.rest)
-	if size <= 0 {
-		r.fail()
-		return 0
-	}
-	r.rest = r.rest[size:]
-	return n
-}
-
-func (r *reader) text() string {
-	n := r.unsigned()
-	if n > uint64(len(r.rest)) {
-		r.fail()
-		return ""
-	}
-	s := string(r.rest[:n])
-	r.rest = r.rest[n:]
-	return s
-}
+func (r *reader) text() string { return string(r.Bytes()) }
 
 func (r *reader) end() error {
-	if r.bad || len(r.rest) > 0 {
+	if !r.Done() {
 		return errShort
 	}
 	return nil
