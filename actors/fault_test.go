@@ -276,7 +276,7 @@ func TestRoomRepair(t *testing.T) {
 		e.room("ann", "s-ann", "desk", 1, &link.RoomCommand{What: &link.RoomCommand_Leave{Leave: link.Cause_BYE}})
 		delete(e.rooms, "desk")
 		f.heard()
-		c.pipes[1].Redial()
+		c.pipes[1].Dial()
 		f.heard("desk: +bob ~ - of 1 all")
 		e.heard()
 		e.enter("ann", "desk", 5)
@@ -287,7 +287,7 @@ func TestRoomRepair(t *testing.T) {
 		k := presence.Key{App: app, User: "desk"}
 		s := c.node.shards[link.ShardOf(app, link.KindRoom, "desk")]
 		s.rooms[k].room.Room = &room.Room{}
-		c.pipes[0].Redial() // the announcement makes it panic
+		c.pipes[0].Dial() // the announcement makes it panic
 		pass(4 * time.Second)
 		e.heard("desk: +ann,bob ~ - of 2 all")
 		f.heard("desk: +ann,bob ~ - of 2 all")

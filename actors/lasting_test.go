@@ -133,7 +133,7 @@ func TestPlacesAreChecked(t *testing.T) {
 		e.told = nil
 		e.mu.Unlock()
 		c.pipes[0].Cut()
-		c.pipes[0].Redial()
+		c.pipes[0].Dial()
 		pass(time.Second)
 		list := e.room("bob", "s-bob", room, 1, &link.RoomCommand{What: &link.RoomCommand_List{List: true}})
 		synctest.Wait()

@@ -103,7 +103,7 @@ func TestCutAndRedial(t *testing.T) {
 		pass(100 * time.Second)
 		w.saw()
 		e.detach("bob", "b1", 2, link.Cause_BYE) // unheard
-		c.pipes[0].Redial()
+		c.pipes[0].Dial()
 		pass(14 * time.Second)
 		w.saw()
 		pass(time.Minute)
@@ -113,7 +113,7 @@ func TestCutAndRedial(t *testing.T) {
 		e.attach("cid", "c1", 3)
 		e.status("ann", "a1", 1, presence.DND, "")
 		w.saw()
-		c.pipes[1].Redial()
+		c.pipes[1].Dial()
 		w.saw("wendy>ann: dnd", "wendy>cid: online")
 		if n := w.announces; n != 2*link.Shards {
 			t.Fatalf("%d announcements", n)

@@ -186,7 +186,7 @@ func (s *severally) trouble(e *process, c *member, cut bool) {
 	pass(pick(s.rng, []time.Duration{300 * time.Millisecond, 6 * time.Second, 9 * time.Second}))
 	e.off[c] = false
 	if c.node.Load() == node && cut {
-		pipe.Redial()
+		pipe.Dial()
 	}
 	pipe.Mute(false)
 	pass(1500 * time.Millisecond) // a gap is found by a beat

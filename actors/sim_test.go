@@ -135,7 +135,7 @@ func (s *sim) step() {
 		if s.cut[i] {
 			s.note("redial %d", i)
 			s.cut[i] = false
-			s.pipes[i].Redial()
+			s.pipes[i].Dial()
 		}
 	case 9:
 		s.note("lose a message of %d", i)
@@ -186,7 +186,7 @@ func (s *sim) heal() {
 		p.DropUp(0)
 		p.DropDown(0)
 		if s.cut[i] {
-			p.Redial()
+			p.Dial()
 		}
 	}
 	s.disk.refuse(nil)

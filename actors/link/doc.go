@@ -14,4 +14,7 @@
 // hold up commands; a message for a shard waits at the core for the announcement that was sent before it. A queue that
 // is full costs the epoch. What follows is announced and answered in full, which is no less than what the queue did not
 // take, so its bound doubles. A message that cannot be encoded is lost alone, and logged.
+//
+// The stream has epochs and keeps order, too, but cannot stand in for this: its epoch is that of all that two nodes say
+// to each other, where a full queue must cost one link alone. And builds of the version before expect the numbers.
 package link

@@ -49,7 +49,6 @@ func (e *edgeEnd) begin() {
 	}
 	e.last++
 	e.began = time.Now()
-	e.remote.stats.Epochs.Add(1)
 	e.queue.open(e.last)
 	e.received.Store(0)
 	e.epoch.Store(e.last)
@@ -76,7 +75,6 @@ func (e *edgeEnd) repair(epoch uint64) {
 	if e.epoch.Load() != epoch {
 		return
 	}
-	e.remote.stats.Gaps.Add(1)
 	wait := patience - time.Since(e.began)
 	if wait <= 0 {
 		e.begin()
@@ -93,7 +91,7 @@ func (e *edgeEnd) repair(epoch uint64) {
 }
 
 func (e *edgeEnd) reset(payload []byte) {
-	if n := e.remote.number(payload); n != 0 {
+	if n, _ := binary.Uvarint(payload); n != 0 {
 		e.repair(n)
 	}
 }
@@ -101,7 +99,6 @@ func (e *edgeEnd) reset(payload []byte) {
 func (e *edgeEnd) beat(payload []byte) {
 	b := new(Beat)
 	if err := proto.Unmarshal(payload, b); err != nil {
-		e.remote.stats.Malformed.Add(1)
 		return
 	}
 	e.mu.Lock()
@@ -165,7 +162,6 @@ func (u remoteUplink) Beat(b *Beat) {
 
 // coreEnd is the end that is told of epochs.
 type coreEnd struct {
-	remote      *Remote
 	core        Core
 	name        string
 	incarnation uint64
@@ -221,7 +217,7 @@ func (c *coreEnd) end() {
 }
 
 func (c *coreEnd) hello(payload []byte) {
-	epoch := c.remote.number(payload)
+	epoch, _ := binary.Uvarint(payload)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if epoch == 0 || !c.up || epoch == c.epoch.Load() {
@@ -229,7 +225,6 @@ func (c *coreEnd) hello(payload []byte) {
 	}
 	c.end()
 	c.last, c.bulk = epoch, 0
-	c.remote.stats.Epochs.Add(1)
 	c.queue.open(epoch)
 	c.received.Store(0)
 	c.epoch.Store(epoch)
@@ -238,7 +233,6 @@ func (c *coreEnd) hello(payload []byte) {
 
 // missing stops an epoch in which something was lost, and asks for another.
 func (c *coreEnd) missing(epoch uint64) {
-	c.remote.stats.Gaps.Add(1)
 	c.epoch.CompareAndSwap(epoch, 0)
 	c.askReset(epoch)
 }
@@ -250,7 +244,6 @@ func (c *coreEnd) askReset(epoch uint64) {
 func (c *coreEnd) beat(payload []byte) {
 	b := new(Beat)
 	if err := proto.Unmarshal(payload, b); err != nil {
-		c.remote.stats.Malformed.Add(1)
 		return
 	}
 	c.mu.Lock()

@@ -57,6 +57,9 @@ type Uplink interface {
 // Pipe links one edge and one core in one process. It has no goroutine of its own
 // but the one that resets it after a gap, and no timer: edge and core send their
 // beats through it. Safe for concurrent use.
+//
+// A pipe loses nothing by itself. Cut, DropUp, DropDown and Mute let it fail as a Remote does, but within the call,
+// which simulators need to replay a seed.
 type Pipe struct {
 	edgeName    string
 	incarnation uint64
@@ -96,9 +99,6 @@ func (p *Pipe) Dial() {
 	defer p.life.Unlock()
 	p.redial()
 }
-
-// Redial is Dial under the name that tests of repair read better with.
-func (p *Pipe) Redial() { p.Dial() }
 
 // Cut ends the epoch: edge and core learn that the link is lost, the edge lives on.
 func (p *Pipe) Cut() {

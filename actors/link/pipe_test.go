@@ -106,7 +106,7 @@ func TestPipeOrderUnderFaults(t *testing.T) {
 					p.DropUp(1)
 				}
 				if i%170 == 0 {
-					p.Redial()
+					p.Dial()
 				}
 			}
 		})

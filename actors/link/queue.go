@@ -96,12 +96,12 @@ func (q *sendQueue) heard() {
 	q.hello = nil
 }
 
-// beat queues a beat, and an empty frame on each class; false when the epoch is over.
-func (q *sendQueue) beat(epoch uint64, kind byte, b *Beat) bool {
+// beat queues a beat, and an empty frame on each class.
+func (q *sendQueue) beat(epoch uint64, kind byte, b *Beat) {
 	q.mu.Lock()
 	if q.epoch != epoch {
 		q.mu.Unlock()
-		return false
+		return
 	}
 	b.Epoch, b.Sent = epoch, q.sent
 	for i := range q.classes {
@@ -114,7 +114,6 @@ func (q *sendQueue) beat(epoch uint64, kind byte, b *Beat) bool {
 	if payload, err := proto.Marshal(b); err == nil {
 		q.control(kind, payload)
 	}
-	return true
 }
 
 // message queues a message. after: whether the receiver is to wait for what was sent for the shard on Bulk.
@@ -146,7 +145,6 @@ func (q *sendQueue) encode(l *classQueue, after uint64, m proto.Message) bool {
 	size := proto.Size(m)
 	full := l.queued+len(l.open)+size > q.remote.cfg.Queue<<q.doublings
 	if full || size > maxMessage {
-		q.remote.stats.Overflows.Add(1)
 		if full && q.doublings < maxDoublings { // or the next epoch, which sends as much, would end so too
 			q.doublings++
 		}
@@ -163,7 +161,6 @@ func (q *sendQueue) encode(l *classQueue, after uint64, m proto.Message) bool {
 	}
 	b, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(l.open, m)
 	if err != nil { // text that is not UTF-8: nothing of it may remain
-		q.remote.stats.Malformed.Add(1)
 		q.remote.cfg.Log.Error("link: a message is not sent", "peer", q.remote.cfg.Peer, "error", err)
 		l.open = l.open[:before]
 		return false

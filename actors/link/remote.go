@@ -2,10 +2,8 @@ package link
 
 import (
 	"context"
-	"encoding/binary"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -58,22 +56,11 @@ type Remote struct {
 
 	stop    context.CancelFunc
 	writers sync.WaitGroup
-	stats   RemoteStats
 
 	mu     sync.Mutex
 	ctx    context.Context // of what is sent while the stream is up
 	down   context.CancelFunc
 	closed bool
-}
-
-// RemoteStats counts what a Remote did. All of it only rises.
-type RemoteStats struct {
-	FramesOut, BytesOut atomic.Uint64
-	FramesIn, BytesIn   atomic.Uint64
-	Epochs              atomic.Uint64 // begun by this edge, or with this core
-	Gaps                atomic.Uint64 // epochs that missed something
-	Overflows           atomic.Uint64 // epochs whose queue was full
-	Malformed           atomic.Uint64 // frames and messages that say nothing
 }
 
 // NewRemote makes ends that are down. Up brings them up when there is a stream; Close frees them.
@@ -93,7 +80,7 @@ func NewRemote(cfg RemoteConfig) *Remote {
 		r.edge.queue.start(all, r, kindUp, Control, Commands, Bulk)
 	}
 	if cfg.Core != nil {
-		r.core = &coreEnd{remote: r, core: cfg.Core, name: cfg.Peer, incarnation: cfg.Incarnation}
+		r.core = &coreEnd{core: cfg.Core, name: cfg.Peer, incarnation: cfg.Incarnation}
 		r.core.queue.start(all, r, kindDown, Control, Commands)
 	}
 	return r
@@ -142,14 +129,9 @@ func (r *Remote) Close() {
 	r.writers.Wait()
 }
 
-// Stats are the counters. They live and are read while it runs.
-func (r *Remote) Stats() *RemoteStats { return &r.stats }
-
 // Receive takes one frame of the peer, in order for each class. It keeps nothing of the payload. Frames that come while
-// the stream is down are ignored.
+// the stream is down are ignored, as are those that say nothing.
 func (r *Remote) Receive(class Class, kind byte, payload []byte) {
-	r.stats.FramesIn.Add(1)
-	r.stats.BytesIn.Add(uint64(len(payload)))
 	switch {
 	case r.core != nil && kind == kindHello:
 		r.core.hello(payload)
@@ -163,8 +145,6 @@ func (r *Remote) Receive(class Class, kind byte, payload []byte) {
 		r.edge.beat(payload)
 	case r.edge != nil && kind == kindDown && class == Commands:
 		r.edge.take(payload)
-	default:
-		r.stats.Malformed.Add(1)
 	}
 }
 
@@ -173,20 +153,9 @@ func (r *Remote) send(class Class, kind byte, payload []byte) {
 	r.mu.Lock()
 	ctx := r.ctx
 	r.mu.Unlock()
-	if ctx.Err() == nil && r.cfg.Send(ctx, class, kind, payload) == nil {
-		r.stats.FramesOut.Add(1)
-		r.stats.BytesOut.Add(uint64(len(payload)))
+	if ctx.Err() == nil {
+		_ = r.cfg.Send(ctx, class, kind, payload) // the other end finds the gap
 	}
-}
-
-// number reads a frame that is one number; 0: it is none.
-func (r *Remote) number(payload []byte) uint64 {
-	n, size := binary.Uvarint(payload)
-	if size <= 0 || n == 0 {
-		r.stats.Malformed.Add(1)
-		return 0
-	}
-	return n
 }
 
 // patience is how long an edge waits for a core's first beat before it says hello again, and the least time between

@@ -56,7 +56,7 @@ func BenchmarkRemoteChange(b *testing.B) {
 			}
 			<-s.got
 			b.ReportMetric(float64(l.bytes.Load())/float64(b.N), "B/msg")
-			b.ReportMetric(float64(b.N)/float64(l.away.Stats().FramesOut.Load()), "msg/frame")
+			b.ReportMetric(float64(b.N)/float64(l.frames.Load()), "msg/frame")
 		})
 	}
 }

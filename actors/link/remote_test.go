@@ -43,6 +43,7 @@ type remote struct {
 	flight  [2][classes]chan frame
 	pumps   sync.WaitGroup
 	bytes   atomic.Int64
+	frames  atomic.Int64
 }
 
 func newRemoteLine(name string, incarnation uint64, edge Edge, core Core, change ...func(*RemoteConfig)) *remote {
@@ -102,6 +103,7 @@ func (l *remote) send(dir int) func(context.Context, Class, byte, []byte) error 
 		if l.closed || l.mute {
 			return nil
 		}
+		l.frames.Add(1)
 		l.bytes.Add(int64(len(payload)))
 		l.flight[dir][class] <- frame{kind, payload}
 		return nil
@@ -145,6 +147,13 @@ func (l *remote) set(f func()) {
 func (l *remote) DropUp(n int)   { l.set(func() { l.lose[0] = n }) }
 func (l *remote) DropDown(n int) { l.set(func() { l.lose[1] = n }) }
 func (l *remote) Mute(on bool)   { l.set(func() { l.mute = on }) }
+
+// epochs is how many the edge has begun.
+func (l *remote) epochs() uint64 {
+	l.near.edge.mu.Lock()
+	defer l.near.edge.mu.Unlock()
+	return l.near.edge.last
+}
 
 // conform runs a story over both kinds of link.
 func conform(t *testing.T, story func(t *testing.T, l line, e *ends)) {
@@ -325,7 +334,7 @@ func TestRemoteHelloAndStorm(t *testing.T) {
 			_ = e.uplink().Up(&Up{})
 			time.Sleep(10 * time.Millisecond)
 		}
-		if n := l.near.Stats().Epochs.Load(); n < 9 || n > 12 {
+		if n := l.epochs(); n < 9 || n > 12 {
 			t.Fatalf("%d epochs in 10 s", n)
 		}
 	})
@@ -349,7 +358,8 @@ func TestRemoteOverflow(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if n := l.near.Stats().Overflows.Load(); n != 1 {
+		synctest.Wait()
+		if n := l.near.edge.queue.doublings; n != 1 {
 			t.Fatalf("%d overflows", n)
 		}
 		l.set(func() { l.stall = nil })
@@ -422,7 +432,7 @@ func TestRemoteLargeAnnouncement(t *testing.T) {
 					}
 				}
 				synctest.Wait()
-				if n := l.near.Stats().Epochs.Load(); int(n) != tt.epochs || int(got.Load()) != tt.up || int(heard.Load()) != tt.up*tt.each {
+				if n := l.epochs(); int(n) != tt.epochs || int(got.Load()) != tt.up || int(heard.Load()) != tt.up*tt.each {
 					t.Errorf("%d epochs, %d of %d messages announced, %d of %d answered", n, got.Load(), tt.up, heard.Load(), tt.up*tt.each)
 				}
 			})
@@ -444,13 +454,13 @@ func TestRemoteQueueIsBounded(t *testing.T) {
 		for range maxDoublings + 2 {
 			l.Dial()
 			synctest.Wait()
-			out, before := &l.near.edge.queue, l.near.Stats().Overflows.Load()
-			for most := 0; l.near.Stats().Overflows.Load() == before; {
+			out := &l.near.edge.queue
+			for most, lost := 0, false; !lost; {
 				if err := e.uplink().Up(proto.Clone(big).(*Up)); err != nil {
 					t.Fatal(err)
 				}
 				out.mu.Lock()
-				most = max(most, out.classes[Commands].queued)
+				most, lost = max(most, out.classes[Commands].queued), out.classes[Commands].lost
 				out.mu.Unlock()
 				if most > queue<<maxDoublings {
 					t.Fatalf("%d bytes wait", most)
@@ -484,8 +494,8 @@ func TestRemoteFrames(t *testing.T) {
 			}
 		}
 		synctest.Wait()
-		if !slices.Equal(got, want) || l.near.Stats().Epochs.Load() != 1 {
-			t.Fatalf("%d of %d messages, %d epochs", len(got), len(want), l.near.Stats().Epochs.Load())
+		if !slices.Equal(got, want) || l.epochs() != 1 {
+			t.Fatalf("%d of %d messages, %d epochs", len(got), len(want), l.epochs())
 		}
 	})
 }
