@@ -217,9 +217,6 @@ func shrink(s *actor.ActorSystem) {
 // Serves reports that the shard is open here and answers.
 func (n *Node) Serves(shard uint32) bool { return n.terms[shard].Load() != 0 }
 
-// Name is the node's.
-func (n *Node) Name() string { return n.cfg.Name }
-
 // Stats are the node's counters. They live and are read while it runs.
 func (n *Node) Stats() *Stats { return &n.stats }
 

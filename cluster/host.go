@@ -39,7 +39,6 @@ type Host struct {
 	yield       bool
 	holdsBack   bool          // see HoldBack
 	gaveAwayAt  time.Duration // when the last transfer for it began
-	ticks       uint64
 	budget      *budget
 	nextUpdates []persistence.Update // for the next append turn
 	appends     *Turn                // its applies were a turn of their own
@@ -108,7 +107,6 @@ func (h *Host) touch(g *group) {
 
 // Tick is 100 ms gone by.
 func (h *Host) Tick() {
-	h.ticks++
 	for _, g := range h.order {
 		if g.leading || !h.holdsBack { // raft campaigns by its own time-out
 			g.raft.Tick()

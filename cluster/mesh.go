@@ -12,7 +12,8 @@ import (
 )
 
 // Mesh connects engines of one process, with faults. Messages pass as bytes, through one queue and
-// goroutine for each direction; snapshots stream beside them.
+// goroutine for each direction; snapshots stream beside them. `muster bench send` runs on it, and so do the tests inside
+// this package, which could not import it from another.
 type Mesh struct {
 	mu      sync.Mutex
 	ports   map[uint64]*port
@@ -33,14 +34,7 @@ func NewMesh() *Mesh {
 	return &Mesh{ports: map[uint64]*port{}, cut: map[[2]uint64]bool{}}
 }
 
-// Cut loses everything from one node to another, until Heal. The streams stay up: a black hole.
-func (m *Mesh) Cut(from, to uint64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.cut[[2]uint64{from, to}] = true
-}
-
-// Isolate cuts a node off from all others, both ways.
+// Isolate cuts a node off from all others, both ways, until Heal. The streams stay up: a black hole.
 func (m *Mesh) Isolate(node uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -49,7 +43,7 @@ func (m *Mesh) Isolate(node uint64) {
 	}
 }
 
-// Heal ends Cut, Isolate, Drop, Delay and Break.
+// Heal ends Isolate, Drop, Delay and Break.
 func (m *Mesh) Heal() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

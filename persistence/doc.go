@@ -28,7 +28,7 @@
 //	mark.go, copies.go           how far the last sync reached, here and elsewhere
 //	space.go, pressure.go        a disk that is full, or behind
 //	guarded_fs.go, waiting_fs.go the file system: errors that end the store, and those that pass
-//	inspect.go, digest.go        for people, and to compare replicas
+//	digest.go                    to compare replicas
 //
 // # Keys
 //
@@ -75,7 +75,7 @@
 //
 // What stays unnoticed: a disk that loses the last seconds before a power loss although it
 // confirmed them, in a node that has no others.
-// Blocks of SSTs are checked when they are read; Check reads them all.
+// Blocks of SSTs are checked when they are read.
 //
 // # Snapshots, backups
 //

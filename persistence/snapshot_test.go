@@ -72,8 +72,12 @@ func TestIngestOwnRows(t *testing.T) {
 	if _, ok, _ := dst.Get(0, []byte("old")); ok {
 		t.Error("a row from before the snapshot is still there")
 	}
-	if kinds, err := dst.Count(1); err != nil || len(kinds) != 1 || kinds[0] != (Kind{Byte: 'r', Rows: 5000, KeyBytes: 35000, Values: 500_000}) {
-		t.Errorf("%+v %v", kinds, err)
+	var count, keys, values int
+	if err := dst.Scan(0, nil, nil, func(key, value []byte) bool {
+		count, keys, values = count+1, keys+len(key), values+len(value)
+		return key[0] == 'r'
+	}); err != nil || count != 5000 || keys != 35000 || values != 500_000 {
+		t.Errorf("%d rows, %d bytes of keys, %d of values: %v", count, keys, values, err)
 	}
 	if names, err := dst.fs.List(dst.path(stagedDir)); err != nil || len(names) != 0 {
 		t.Errorf("staged files stay: %v %v", names, err)

@@ -100,9 +100,6 @@ func (s *Store) setReplica(group uint32, r *replicaLog) {
 // Identity says whose the directory is.
 func (s *Store) Identity() Identity { return s.identity }
 
-// Dir is the directory the store was opened in.
-func (s *Store) Dir() string { return s.dir }
-
 // Err is the failure that ended the store, or nil.
 func (s *Store) Err() error {
 	if e := s.failure.Load(); e != nil {

@@ -1,7 +1,6 @@
 package presence
 
 import (
-	"fmt"
 	"muster/node/config"
 	"time"
 )
@@ -96,38 +95,4 @@ func DefaultConfig() Config {
 	}
 	config.Fill(&c.Limits)
 	return c
-}
-
-// Check names the first setting that is out of its range.
-func (c *Config) Check() error {
-	for _, s := range []struct {
-		name     string
-		got      time.Duration
-		min, max time.Duration
-	}{
-		{"grace after a lost socket", c.GraceGone, 0, c.MaxGrace},
-		{"grace after silence", c.GraceSilence, 0, 120 * time.Second},
-		{"grace after a lost node", c.GraceNodeLost, 0, 120 * time.Second},
-		{"grace in a drain", c.GraceDrain, 0, 600 * time.Second},
-		{"grace of inactive mobiles", c.GraceInactive, 0, 600 * time.Second},
-		{"limit of asked graces", c.MaxGrace, 0, 120 * time.Second},
-		{"limit of asked graces of inactive mobiles", c.MaxGraceInactive, c.MaxGrace, 600 * time.Second},
-		{"resume window", c.Resumable, 0, 900 * time.Second},
-		{"settle time", c.Settle, 100 * time.Millisecond, time.Minute},
-		{"presumed grace", c.Presume, 0, 120 * time.Second},
-		{"unreachable time", c.Unreachable, time.Second, time.Hour},
-		{"outbox ttl", c.OutboxTTL, minOutboxTTL, maxOutboxTTL},
-		{"storm release", c.StormRelease, 0, 10 * time.Minute},
-	} {
-		if s.got < s.min || s.got > s.max {
-			return fmt.Errorf("presence: %s is %v, must be from %v to %v", s.name, s.got, s.min, s.max)
-		}
-	}
-	if err := config.Check(c.Limits); err != nil {
-		return fmt.Errorf("presence: %w", err)
-	}
-	if c.Claims < 1 || c.Claims > 64 {
-		return fmt.Errorf("presence: claims per user are %d, must be from 1 to 64", c.Claims)
-	}
-	return nil
 }

@@ -46,7 +46,6 @@ const (
 	GapCollapsed                  // replaced by a newer entry with its collapse key
 	GapOverflow                   // the bound was reached and another device had acked it
 	GapPurged
-	gapReasons
 )
 
 // Gap is a range of offsets, both ends included, that will not be delivered.

@@ -36,7 +36,6 @@ const (
 	Kicked   = core.Kicked
 	Revoked  = core.Revoked
 	NodeLost = core.NodeLost
-	Replaced = core.Replaced
 	Expired  = core.Expired
 
 	NoReason       = core.NoReason

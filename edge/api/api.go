@@ -36,7 +36,6 @@ type Caller interface {
 // Bounds of a request.
 const (
 	maxBody        = 1 << 20          // bytes
-	maxBatch       = 1000             // items of a batch
 	requestTimeout = 10 * time.Second // a whole request
 	callTimeout    = 3 * time.Second  // one shard's answer
 )

@@ -1,34 +1,8 @@
 package persistence
 
 import (
-	"slices"
-
 	"github.com/cockroachdb/pebble/v2"
 )
-
-// Kind counts the rows of a group whose inner keys begin with one byte.
-type Kind struct {
-	Byte             byte
-	Rows             int64
-	KeyBytes, Values int64 // bytes of inner keys and of values
-}
-
-// Count reads all rows of a group and counts them by the first byte of their inner key.
-func (s *Store) Count(group uint32) ([]Kind, error) {
-	var kinds [256]Kind
-	err := s.Scan(group-1, nil, nil, func(key, value []byte) bool {
-		if len(key) == 0 {
-			return true
-		}
-		k := &kinds[key[0]]
-		k.Byte = key[0]
-		k.Rows++
-		k.KeyBytes += int64(len(key))
-		k.Values += int64(len(value))
-		return true
-	})
-	return slices.DeleteFunc(kinds[:], func(k Kind) bool { return k.Rows == 0 }), err
-}
 
 // Check reads everything: every block's checksum, every key, every value this package
 // wrote itself, and the rules that Load checks. It returns the first thing found wrong.
