@@ -10,7 +10,6 @@ type board struct {
 	f        *fleet
 	n, width int
 	state    []byte // per (member, distance)
-	changes  uint64 // views that differed from the one before
 }
 
 // newBoard adds n members in a circle.
@@ -38,10 +37,7 @@ func (b *board) view(m *member, v view) {
 		b.f.fail(fmt.Errorf("u%d was sent u%d, whom it does not watch", m.user, v.user))
 		return
 	}
-	if slot := &b.state[m.user*b.width+d-1]; *slot != v.state {
-		*slot = v.state
-		b.changes++
-	}
+	b.state[m.user*b.width+d-1] = v.state
 }
 
 // missing counts the watches whose last view is not the state given.

@@ -126,7 +126,6 @@ func peerLine(c *client, text []byte) {
 	case bytes.Contains(text, errorKey):
 		f.fail(fmt.Errorf("u%d: %.300s", m.user, text))
 	case m.ready:
-		f.replies++
 		if f.reply != nil {
 			f.reply(m)
 		}

@@ -16,10 +16,9 @@ const (
 // cycle is where one user of the pool is: connect, seen online by all watchers, bye,
 // seen offline by all watchers.
 type cycle struct {
-	m        *member
-	at       cycleStep
-	saw      uint32 // watchers that have seen what this step waits for
-	finished uint64
+	m   *member
+	at  cycleStep
+	saw uint32 // watchers that have seen what this step waits for
 }
 
 type cycleStep uint8
@@ -97,7 +96,6 @@ func (ch *churner) step(i int) {
 	case c.at == leaving && c.m.phase == closed:
 		c.at, c.saw = away, 0
 		c.m.session = ""
-		c.finished++
 		ch.done++
 		ch.active--
 		ch.free = append(ch.free, i)
@@ -148,17 +146,7 @@ func (ch *churner) drain(limit time.Duration) error {
 }
 
 // churn: people come and go before 20 watchers (P7).
-func (r *runner) churn() error {
-	t, err := r.server()
-	if err != nil {
-		return err
-	}
-	defer t.stop()
-	f, err := newFleet(t, r.opt)
-	if err != nil {
-		return err
-	}
-	defer f.e.close()
+func (r *runner) churn(f *fleet) error {
 	ch, err := newChurner(f)
 	if err != nil {
 		return err

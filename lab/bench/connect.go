@@ -16,7 +16,7 @@ func (r *runner) connect() error {
 		return err
 	}
 	for _, watches := range []int{1, idleWatches} {
-		if err := r.connectRun(n, watches); err != nil {
+		if err := r.withFleet(func(f *fleet) error { return r.connectRun(f, n, watches) }); err != nil {
 			return err
 		}
 	}
@@ -51,18 +51,8 @@ func (r *runner) connectFloor(n int) (time.Duration, error) {
 	return c.cpu, err
 }
 
-func (r *runner) connectRun(n, watches int) error {
+func (r *runner) connectRun(f *fleet, n, watches int) error {
 	res := newResult("connect", fmt.Sprintf("%d users, each watching %d", n, watches))
-	t, err := r.server()
-	if err != nil {
-		return err
-	}
-	defer t.stop()
-	f, err := newFleet(t, r.opt)
-	if err != nil {
-		return err
-	}
-	defer f.e.close()
 	b, err := newBoard(f, n, watches)
 	if err != nil {
 		return err

@@ -21,10 +21,8 @@ type engine struct {
 	events  [512]unix.EpollEvent
 	buf     [256 << 10]byte
 	started time.Time
-	open    int
 	pings   uint64
 	frames  uint64
-	bytes   uint64
 }
 
 // client is one socket. Its owner sets line, opened and gone before dial.
@@ -104,7 +102,6 @@ func (e *engine) dial(c *client, to netip.AddrPort) error {
 		e.byFD = append(e.byFD, nil)
 	}
 	e.byFD[fd] = c
-	e.open++
 	c.wantOut = true
 	event := unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLOUT, Fd: int32(fd)}
 	if err := unix.EpollCtl(e.epoll, unix.EPOLL_CTL_ADD, fd, &event); err != nil {
@@ -244,7 +241,6 @@ func (e *engine) readable(c *client) {
 		e.drop(c, nil)
 		return
 	}
-	e.bytes += uint64(n)
 	data := e.buf[:n]
 	if len(c.partial) > 0 {
 		c.partial = append(c.partial, data...)
@@ -322,7 +318,6 @@ func (e *engine) drop(c *client, err error) {
 	c.phase = closed
 	e.byFD[c.fd] = nil
 	unix.Close(c.fd)
-	e.open--
 	c.partial, c.unsent = nil, nil
 	if c.gone != nil {
 		c.gone(c, err)

@@ -25,7 +25,6 @@ type fleet struct {
 	up       int    // sessions that are connected
 	resumed  uint64 // connect replies that said so
 	refused  uint64 // connects refused for now and tried again
-	replies  uint64 // to commands other than connect
 	pushes   uint64 // presence pushes
 	failures []error
 
@@ -186,7 +185,6 @@ func line(c *client, text []byte) {
 	case bytes.Contains(text, connectKey):
 		m.connected(text)
 	default:
-		f.replies++
 		if f.reply != nil {
 			f.reply(m)
 		}

@@ -25,13 +25,18 @@ type runner struct {
 	load    string // processes that wanted to run in the minute before the call
 }
 
+// onOneServer is a scenario that is given a server, and a fleet without members.
+func onOneServer(run func(*runner, *fleet) error) func(*runner) error {
+	return func(r *runner) error { return r.withFleet(func(f *fleet) error { return run(r, f) }) }
+}
+
 // Run executes one scenario and writes its results. The error is non-nil when a run
 // could not be made or its checks of correctness failed; a missed goal is none.
 func Run(ctx context.Context, opt Options) error {
 	scenarios := map[string]func(*runner) error{
 		"floor": (*runner).floor, "idle": (*runner).idle, "connect": (*runner).connect, "watch": (*runner).watch,
-		"churn": (*runner).churn, "slow": (*runner).slow, "growth": (*runner).growth,
-		"send": (*runner).send, "offline": (*runner).offline, "groups": (*runner).groups,
+		"churn": onOneServer((*runner).churn), "slow": onOneServer((*runner).slow), "growth": (*runner).growth,
+		"send": onOneServer((*runner).send), "offline": (*runner).offline, "groups": (*runner).groups,
 		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
 	}
 	scenario, ok := scenarios[opt.Scenario]

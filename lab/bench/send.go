@@ -121,17 +121,7 @@ type sendPass struct {
 // send measures durable sends (P9): a session publishes, the answer says that it is
 // stored for good. One node through its sockets, beside a program that writes the same
 // bytes and syncs as often; then three nodes in one process.
-func (r *runner) send() error {
-	t, err := r.server()
-	if err != nil {
-		return err
-	}
-	defer t.stop()
-	f, err := newFleet(t, r.opt)
-	if err != nil {
-		return err
-	}
-	defer f.e.close()
+func (r *runner) send(f *fleet) error {
 	most := r.conns(1000)
 	s, err := newSenders(f, most)
 	if err != nil {
@@ -148,7 +138,7 @@ func (r *runner) send() error {
 		sum += float64(n)
 	}
 	res.set("entries", sum)
-	if err := r.done(res, r.drain(t, firstRecipient, s.stored)); err != nil {
+	if err := r.done(res, r.drain(f.t, firstRecipient, s.stored)); err != nil {
 		return err
 	}
 	if r.opt.URL != "" {

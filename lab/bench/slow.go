@@ -22,18 +22,8 @@ type stall struct {
 }
 
 // slow measures what a reader that stops reading holds in the server (P12).
-func (r *runner) slow() error {
+func (r *runner) slow(f *fleet) error {
 	res := newResult("slow", fmt.Sprintf("%d stalled readers, %d changes of %d watched users", slowReaders, slowChanges, slowWatched))
-	t, err := r.server()
-	if err != nil {
-		return err
-	}
-	defer t.stop()
-	f, err := newFleet(t, r.opt)
-	if err != nil {
-		return err
-	}
-	defer f.e.close()
 	s, err := newStall(f)
 	if err != nil {
 		return r.done(res, err)

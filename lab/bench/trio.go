@@ -31,6 +31,7 @@ const benchApp = "default"
 // trio is three core nodes in this process over the in-process transport, each with a
 // store of its own on the disk.
 type trio struct {
+	dir   string
 	mesh  *cluster.Mesh
 	nodes [3]trioNode
 }
@@ -41,20 +42,24 @@ type trioNode struct {
 	port    *durable.Port
 }
 
-// startTrio makes a cluster in dir and waits until all shards are led.
-func startTrio(dir string, fatal func(error)) (*trio, error) {
+// startTrio makes a cluster and waits until all shards are led.
+func startTrio() (*trio, error) {
+	dir, err := os.MkdirTemp("", "muster-bench-*")
+	if err != nil {
+		return nil, err
+	}
 	if os.Getenv("GOMAXPROCS") == "" { // each node has a thread that waits for the disk, as it would have alone
 		runtime.GOMAXPROCS(runtime.NumCPU() + 3)
 	}
 	debug.SetGCPercent(60) // as a server does
-	t := &trio{mesh: cluster.NewMesh()}
+	t := &trio{dir: dir, mesh: cluster.NewMesh()}
 	var members []persistence.Member
 	for i := range t.nodes {
 		members = append(members, persistence.Member{Replica: uint64(i + 1), Node: uint64(i + 1)})
 	}
 	now := time.Now()
 	for i := range t.nodes {
-		if err := t.startNode(i, filepath.Join(dir, fmt.Sprintf("n%d", i+1)), members, now, fatal); err != nil {
+		if err := t.startNode(i, filepath.Join(dir, fmt.Sprintf("n%d", i+1)), members, now); err != nil {
 			t.stop()
 			return nil, err
 		}
@@ -72,11 +77,12 @@ func startTrio(dir string, fatal func(error)) (*trio, error) {
 	return t, nil
 }
 
-func (t *trio) startNode(i int, dir string, members []persistence.Member, born time.Time, fatal func(error)) error {
+func (t *trio) startNode(i int, dir string, members []persistence.Member, born time.Time) error {
 	id := uint64(i + 1)
 	name := fmt.Sprintf("n%d", id)
 	d, err := durable.Open(durable.Config{
-		Dir: dir, Members: members, BornAt: born, Transport: t.mesh.Port(id), Fatal: fatal,
+		Dir: dir, Members: members, BornAt: born, Transport: t.mesh.Port(id),
+		Fatal: func(err error) { fmt.Fprintln(os.Stderr, err); os.Exit(1) },
 		Store: persistence.Options{Create: &persistence.Identity{Cluster: "bench", Node: id, Name: name}},
 	})
 	if err != nil {
@@ -137,6 +143,7 @@ func (t *trio) stop() {
 		}
 	}
 	t.mesh.Close()
+	_ = os.RemoveAll(t.dir)
 }
 
 // trioResult is what one run of TrioSend or TrioIdle prints.
@@ -150,12 +157,7 @@ type trioResult struct {
 // TrioSend runs three nodes in this process and senders that wait for each answer, for
 // the time given, and prints a trioResult.
 func TrioSend(n int, d time.Duration, out io.Writer) error {
-	dir, err := os.MkdirTemp("", "muster-bench-*")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	t, err := startTrio(dir, func(err error) { fmt.Fprintln(os.Stderr, err); os.Exit(1) })
+	t, err := startTrio()
 	if err != nil {
 		return err
 	}
@@ -251,12 +253,7 @@ func (t *trio) publish(ctx context.Context, sender int, latency *latencies, retr
 
 // TrioIdle runs three nodes that have nothing to do and prints a trioResult.
 func TrioIdle(d time.Duration, out io.Writer) error {
-	dir, err := os.MkdirTemp("", "muster-bench-*")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	t, err := startTrio(dir, func(err error) { fmt.Fprintln(os.Stderr, err); os.Exit(1) })
+	t, err := startTrio()
 	if err != nil {
 		return err
 	}
