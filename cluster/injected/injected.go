@@ -3,10 +3,7 @@
 package injected
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -74,39 +71,23 @@ func (b *Bug) measure(t *testing.T, pkg string) row {
 	if seed == 0 {
 		t.Fatalf("%s: not found in %d seeds", b.Name, b.Within)
 	}
-	counts := map[string]int{}
+	red := 0
 	for seed := uint64(1); seed <= b.Sample; seed++ {
 		if checker, _ := b.Try(t, seed); checker != "" {
-			counts[checker]++
+			red++
+			if strings.HasPrefix(checker, unnamed) {
+				t.Errorf("%s: %s", b.Name, checker)
+			}
 		}
 	}
-	outcome := "the same"
+	outcome := ""
 	if b.Outcome != nil {
 		outcome = fmt.Sprintf("not found in %d", b.OutcomeWithin)
 		if seed, checker, _ := find(t, b.Outcome, "", b.OutcomeWithin); seed != 0 {
 			outcome = fmt.Sprintf("%s, %d", checker, seed)
 		}
 	}
-	for checker := range counts {
-		if strings.HasPrefix(checker, unnamed) {
-			t.Errorf("%s: %s", b.Name, checker)
-		}
-	}
-	r := row{b.Name, b.In, pkg, checker, fmt.Sprint(seed), list(counts, b.Sample), outcome}
+	r := row{b.Name, b.In, pkg, checker, fmt.Sprint(seed), fmt.Sprintf("%d/%d", red, b.Sample), outcome}
 	t.Log(r)
 	return r
-}
-
-// list is the counts in words, the largest first.
-func list(counts map[string]int, of uint64) string {
-	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
-		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
-	})
-	for i, name := range names {
-		names[i] = fmt.Sprintf("%s %d", name, counts[name])
-	}
-	if len(names) == 0 {
-		return fmt.Sprintf("0 of %d", of)
-	}
-	return fmt.Sprintf("%s of %d", strings.Join(names, ", "), of)
 }

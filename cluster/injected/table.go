@@ -16,11 +16,11 @@ const (
 	page  = "docs/verification.md"
 	begin = "<!-- begin: make defects -->\n"
 	end   = "<!-- end -->\n"
-	head  = "\n| defect | injected in | package | red checker | seeds | red of so many seeds, by checker | by its outcome alone, seeds |\n" +
-		"|---|---|---|---|---|---|---|\n"
+	head  = "\n|defect|in|checker|seed|red|by outcome|\n|---|---|---|---|---|---|\n"
 )
 
-// row is one line of the table: name, in, package, checker, seeds, counts, outcome.
+// row is one line of the table: name, in, package, checker, seed, share, outcome. The package stands once, in a
+// line above its rows.
 type row [7]string
 
 // Table holds the rows of this package in docs/verification.md to the list of its defects; with -update it measures
@@ -94,12 +94,15 @@ func read(t *testing.T, root string) (before string, rows []row, after string) {
 	if !ok || !ok2 {
 		t.Fatalf("%s has no markers for the table", page)
 	}
-	for i, line := range strings.Split(strings.TrimSpace(table), "\n") {
-		cells := strings.Split(strings.Trim(line, "| "), " | ")
-		if i >= 2 && len(cells) == len(row{}) {
-			rows = append(rows, row(cells))
-		} else if i >= 2 {
-			t.Fatalf("%s: a row of %d cells: %s", page, len(cells), line)
+	pkg := ""
+	for line := range strings.Lines(strings.TrimSpace(strings.TrimPrefix(table, head))) {
+		switch cells := strings.Split(strings.TrimSpace(line), "|")[1:]; len(cells) {
+		case 2:
+			pkg = strings.Trim(cells[0], "*")
+		case len(row{}):
+			rows = append(rows, row(slices.Insert(cells, 2, pkg)))
+		default:
+			t.Fatalf("%s: not a row of the table: %s", page, line)
 		}
 	}
 	return before, rows, after
@@ -108,8 +111,11 @@ func read(t *testing.T, root string) (before string, rows []row, after string) {
 func write(t *testing.T, root, before string, rows []row, after string) {
 	slices.SortStableFunc(rows, func(a, b row) int { return strings.Compare(a[2], b[2]) })
 	out := before + begin + head
-	for _, r := range rows {
-		out += "| " + strings.Join(r[:], " | ") + " |\n"
+	for i, r := range rows {
+		if i == 0 || r[2] != rows[i-1][2] {
+			out += "|**" + r[2] + "**|\n"
+		}
+		out += "|" + strings.Join(slices.Delete(r[:], 2, 3), "|") + "|\n"
 	}
 	if err := os.WriteFile(filepath.Join(root, page), []byte(out+"\n"+end+after), 0o644); err != nil {
 		t.Fatal(err)

@@ -64,7 +64,7 @@ func TestMeasure(t *testing.T) {
 			return []string{"", "", "one", "two"}[seed%4], "said"
 		},
 		Outcome: func(*testing.T, uint64) (string, string) { return "", "" }}
-	want := row{"n", "i", "p", "one", "2", "one 2, two 2 of 8", "not found in 3"}
+	want := row{"n", "i", "p", "one", "2", "4/8", "not found in 3"}
 	if got := b.measure(t, "p"); got != want {
 		t.Errorf("%v, want %v", got, want)
 	}
