@@ -102,7 +102,7 @@ func (e *Edge) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, e.cfg.AttachTimeout)
 	defer cancel()
-	m := &asked{up: up, reply: make(chan *link.Down, 1)}
+	m := &apiCall{up: up, reply: make(chan *link.Down, 1)}
 	e.hubOf(up.Shard).tell(m)
 	select {
 	case d := <-m.reply:
@@ -122,7 +122,7 @@ func (e *Edge) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 
 // ask sends the question of an API call. A process that has just begun, and has not heard of a leader of the shard yet, does not keep
 // its caller waiting: another one can answer.
-func (h *hub) ask(m *asked) {
+func (h *hub) ask(m *apiCall) {
 	if h.shards[m.up.Shard].term == 0 {
 		m.reply <- nil
 		return

@@ -69,7 +69,7 @@ func (s *socket) commandActivity(c *wire.Command) bool {
 		return true
 	}
 	if s.input(s.edge.clock()) {
-		s.home().tell(&gaveInput{s})
+		s.home().tell(&inputNotice{s})
 	}
 	s.reply(request.Of(c).Done(c))
 	return false

@@ -27,7 +27,7 @@ const (
 
 // opener is a connect that is being answered.
 type opener struct {
-	*opened
+	*connectRequest
 	call          uint64
 	gather        *collector
 	conversations *conversations // nil: it does not ask for them
@@ -82,7 +82,7 @@ func (s *socket) open(c *wire.Command, bad *wire.FieldError) {
 		s.unref()
 		return
 	}
-	s.home().tell(&opened{s: s, id: c.Id, connect: connect, exp: expiry(&claims)})
+	s.home().tell(&connectRequest{s: s, id: c.Id, connect: connect, exp: expiry(&claims)})
 }
 
 // verify checks a token and answers for a bad one.
@@ -226,13 +226,13 @@ func (s *socket) attach(call uint64, resume bool) *link.Attach {
 }
 
 // open takes a connect whose token is good.
-func (h *hub) open(m *opened) {
+func (h *hub) open(m *connectRequest) {
 	if m.s.phase() >= closing {
 		return
 	}
-	o := &opener{opened: m}
+	o := &opener{connectRequest: m}
 	h.openers[m.s.conn] = o
-	h.crowd.join(o)
+	h.connects.join(o)
 	h.edge.count.waiting.Add(1)
 	h.letIn(h.edge.clock())
 }

@@ -107,7 +107,7 @@ func (c *core) lose() {
 
 func (e *Edge) unroute(n uint32, r *route) {
 	r.core = nil
-	e.hubOf(n).tell(&unlinked{n})
+	e.hubOf(n).tell(&shardLoss{n})
 }
 
 // Beat takes a core's beat: which shards it leads, and with which terms. Those that this core did not lead on this
@@ -133,7 +133,7 @@ func (c *core) Beat(b *link.Beat) {
 			r.told = now
 		default:
 			*r = route{term: term, core: c, told: now}
-			e.hubOf(n).tell(&linked{shard: n, term: term, up: c.up})
+			e.hubOf(n).tell(&shardLink{shard: n, term: term, up: c.up})
 		}
 	}
 }
@@ -174,11 +174,11 @@ func (e *Edge) watchRoutes(now int64) (lost [shards]int64, any bool) {
 	if l.turn = now; late {
 		return lost, false
 	}
-	var stale, unknown [maxHubs]*lapsed
-	mark := func(list *[maxHubs]*lapsed, n uint32, r *route, unknown bool) {
+	var stale, unknown [maxHubs]*silentShards
+	mark := func(list *[maxHubs]*silentShards, n uint32, r *route, unknown bool) {
 		h := int(n) & (len(e.hubs) - 1)
 		if list[h] == nil {
-			list[h] = &lapsed{unknown: unknown}
+			list[h] = &silentShards{unknown: unknown}
 		}
 		list[h].shards = append(list[h].shards, n)
 		list[h].asOf = append(list[h].asOf, e.unix(r.told))

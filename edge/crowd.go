@@ -65,15 +65,15 @@ func (c *connectQueue) hold() int64 {
 
 // letIn begins the connects whose turn it is.
 func (h *hub) letIn(now int64) {
-	for o := h.crowd.pick(now); o != nil; o = h.crowd.pick(now) {
+	for o := h.connects.pick(now); o != nil; o = h.connects.pick(now) {
 		h.edge.count.waiting.Add(-1)
 		if h.openers[o.s.conn] == o {
 			h.begin(o)
 		} else { // it has gone
-			h.crowd.free(o)
+			h.connects.free(o)
 		}
 	}
-	if at := h.crowd.next(); at != 0 {
+	if at := h.connects.next(); at != 0 {
 		h.sooner(at)
 	}
 }
@@ -81,6 +81,6 @@ func (h *hub) letIn(now int64) {
 // through takes an opener out, answered or not.
 func (h *hub) through(o *opener) {
 	delete(h.openers, o.s.conn)
-	h.crowd.free(o)
+	h.connects.free(o)
 	h.letIn(h.edge.clock())
 }

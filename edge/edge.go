@@ -119,17 +119,17 @@ type Edge struct {
 	start time.Time
 	wall  atomic.Int64 // Unix ms at start, by the clock as it is now
 
-	system   *actor.ActorSystem
-	hubs     []*hub
-	poller   *netpoll.Poller
-	crew     readerPool
-	sockets  table
-	users    locals
-	wheel    wheel
-	gate     gate
-	unproven atomic.Int64
-	foreign  foreign
-	count    counters
+	system     *actor.ActorSystem
+	hubs       []*hub
+	poller     *netpoll.Poller
+	readerPool readerPool
+	sockets    table
+	users      locals
+	wheel      wheel
+	gate       gate
+	unproven   atomic.Int64
+	foreign    foreign
+	count      counters
 
 	links    links
 	calls    atomic.Uint64
@@ -146,7 +146,7 @@ func New(cfg Config) (*Edge, error) {
 	if err := cfg.fill(); err != nil {
 		return nil, err
 	}
-	e := &Edge{cfg: cfg, start: time.Now(), done: make(chan struct{}), crew: readerPool{work: make(chan *socket)}}
+	e := &Edge{cfg: cfg, start: time.Now(), done: make(chan struct{}), readerPool: readerPool{work: make(chan *socket)}}
 	e.wall.Store(cfg.Clock().UnixMilli())
 	if !cfg.NoPoller {
 		var err error
@@ -185,7 +185,7 @@ func (e *Edge) Close() error {
 		if e.poller != nil {
 			e.poller.Close()
 		}
-		close(e.crew.work)
+		close(e.readerPool.work)
 		e.system.Shutdown()
 	})
 	return nil

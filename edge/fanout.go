@@ -50,7 +50,7 @@ func (e *watchedUser) unqueue(r *watch) {
 	}
 }
 
-func (e *watchedUser) shade(mask uint32) *encodedView {
+func (e *watchedUser) viewFor(mask uint32) *encodedView {
 	for _, v := range e.views {
 		if v.mask == mask {
 			return v
@@ -244,7 +244,7 @@ func (h *hub) emitFrame(s *socket, p *pending, now int64) {
 		if r == nil || !r.is(rowQueued) {
 			continue
 		}
-		v := e.shade(r.mask())
+		v := e.viewFor(r.mask())
 		r.sent = max(uint32(now), 1)
 		e.unqueue(r)
 		if v == nil {

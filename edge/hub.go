@@ -23,16 +23,16 @@ type hub struct {
 	turns  turns
 	shards [shards]*shard // nil: another hub's
 
-	calls   map[uint64]*call
-	queues  [2]queue // calls by time-out: short, long
-	openers map[uint64]*opener
-	follows map[*socket][]presence.Key   // rooms that last, of those that follow any
-	behind  map[*socket][]presence.Key   // of which they have missed something
-	late    map[*socket][]*wire.CastPush // what waits for those who do not keep up
-	batches map[presence.Key]roomBatch   // by room, …
-	sayAt   int64                        // … and when they are due, clock ms; 0: in this turn
-	crowd   connectQueue
-	answers answers
+	calls    map[uint64]*call
+	queues   [2]queue // calls by time-out: short, long
+	openers  map[uint64]*opener
+	follows  map[*socket][]presence.Key   // rooms that last, of those that follow any
+	behind   map[*socket][]presence.Key   // of which they have missed something
+	late     map[*socket][]*wire.CastPush // what waits for those who do not keep up
+	batches  map[presence.Key]roomBatch   // by room, …
+	sayAt    int64                        // … and when they are due, clock ms; 0: in this turn
+	connects connectQueue
+	answers  answers
 
 	pend     map[uint32]*pending
 	spare    []*pending
@@ -52,7 +52,7 @@ type hub struct {
 
 // What a hub is told, beside *link.Down.
 type (
-	opened struct { // connect with a good token
+	connectRequest struct { // connect with a good token
 		s       *socket
 		id      uint64
 		connect *wire.Connect
@@ -72,10 +72,10 @@ type (
 		s     *socket
 		cause link.Cause
 	}
-	idleDue   struct{ s *socket } // no input for long enough
-	gaveInput struct{ s *socket } // that the core must hear of
-	woken     struct{ s *socket } // the socket takes presence again
-	watching  struct {            // the part of a watch or query that is this hub's
+	idleDue     struct{ s *socket } // no input for long enough
+	inputNotice struct{ s *socket } // that the core must hear of
+	woken       struct{ s *socket } // the socket takes presence again
+	watching    struct {            // the part of a watch or query that is this hub's
 		s           *socket
 		add, remove []string
 		replace     bool // add is the whole list
@@ -85,18 +85,18 @@ type (
 	unwatched struct{ s *socket } // the socket has gone, drop its rows
 	gathered  struct{ g *collector }
 	rehidden  struct{ u *local } // the user's reciprocity has changed
-	linked    struct {           // a shard is led with a term on a link
+	shardLink struct {           // a shard is led with a term on a link
 		shard uint32
 		term  uint64
 		up    link.Uplink
 	}
-	unlinked struct{ shard uint32 }
-	lapsed   struct { // nobody is heard who leads these shards
+	shardLoss    struct{ shard uint32 }
+	silentShards struct { // nobody is heard who leads these shards
 		shards  []uint32
 		asOf    []int64 // Unix ms
 		unknown bool    // for so long that nothing is known any more
 	}
-	asked struct { // Edge.Call
+	apiCall struct { // Edge.Call
 		up    *link.Up
 		reply chan *link.Down
 	}
@@ -188,7 +188,7 @@ func (h *hub) take(m any) {
 		h.tick()
 	case *commanded:
 		h.command(m.s, m.c)
-	case *opened:
+	case *connectRequest:
 		h.open(m)
 	case *parted:
 		h.part(m.s, m.cause)
@@ -205,15 +205,15 @@ func (h *hub) take(m any) {
 		h.wake(m.s)
 	case *idleDue:
 		h.goneIdle(m.s)
-	case *gaveInput:
+	case *inputNotice:
 		h.gaveInput(m.s)
-	case *linked:
+	case *shardLink:
 		h.linked(m)
-	case *unlinked:
+	case *shardLoss:
 		h.unlinked(m.shard)
-	case *lapsed:
+	case *silentShards:
 		h.lapsed(m)
-	case *asked:
+	case *apiCall:
 		h.ask(m)
 	default:
 		h.takeRelayed(m)
@@ -341,7 +341,7 @@ func (h *hub) tick() {
 // connects are in order as they come, and the ring sorts by slots.
 func (h *hub) arm() {
 	var next int64
-	for _, at := range [...]int64{h.ring.next(), h.nextExpiry(), h.crowd.next(), h.sayAt} {
+	for _, at := range [...]int64{h.ring.next(), h.nextExpiry(), h.connects.next(), h.sayAt} {
 		if at != 0 && (next == 0 || at < next) {
 			next = at
 		}

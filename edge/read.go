@@ -80,7 +80,7 @@ func (s *socket) Readable(ended bool) {
 		s.nc.End()
 	}
 	if s.in.Note() {
-		s.edge.crew.read(s)
+		s.edge.readerPool.read(s)
 	}
 }
 

@@ -4,7 +4,7 @@ import "muster/clients/wire"
 
 // lapsed tells the watchers of users whose shards nobody leads that is heard: what they show cannot be vouched for, or
 // is not known any more. Their views come again when the shard has opened.
-func (h *hub) lapsed(m *lapsed) {
+func (h *hub) lapsed(m *silentShards) {
 	told := make(map[uint32][]*wire.Presence) // by socket
 	for i, n := range m.shards {
 		sh := h.shards[n]
