@@ -80,6 +80,12 @@ func (a *API) Close() { a.end.Do(func() { close(a.streams) }) }
 
 var humaErrors = sync.OnceFunc(func() { huma.NewError = newHumaError })
 
+// operations add the calls of one subject each.
+var operations = []func(*API){
+	(*API).users, (*API).acts, (*API).relations, (*API).lists, (*API).rooms, (*API).publishing,
+	(*API).contacts, (*API).outboxes, (*API).owned, (*API).lasting, (*API).conversing, (*API).events,
+}
+
 // New makes the API.
 func New(cfg Config) (*API, error) {
 	if cfg.Caller == nil {
@@ -107,18 +113,9 @@ func New(cfg Config) (*API, error) {
 		return nil, fmt.Errorf("api: %w", err)
 	}
 	a.huma = humago.New(a.mux, humaConfig(cfg.Version))
-	a.users()
-	a.acts()
-	a.relations()
-	a.lists()
-	a.rooms()
-	a.publishing()
-	a.contacts()
-	a.outboxes()
-	a.owned()
-	a.lasting()
-	a.conversing()
-	a.events()
+	for _, add := range operations {
+		add(a)
+	}
 	if cfg.Operators != nil {
 		cfg.Operators(a)
 	}
