@@ -1314,6 +1314,7 @@ const UNREADABLE = [
 	4001,
 	4002
 ];
+const BAD_REQUEST$1 = 107;
 const RATE_LIMITED$1 = 111;
 const WISHES$1 = [
 	"watch",
@@ -1497,6 +1498,15 @@ var Conn = class {
 			call.timer = setTimeout(() => this.#queue(id, call.method), error.retry_after_ms ?? 1e3);
 			return;
 		}
+		if (error?.code === BAD_REQUEST$1 && call.method === "connect") {
+			this.#settle(id, (c) => c.reject(new MusterError(error)));
+			this.parting = {
+				code: error.code,
+				reason: error.message ?? "",
+				reconnect: false
+			};
+			return this.end(error.code);
+		}
 		if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
 		const body = m[call.method] ?? {};
 		call.onPart?.(body);
@@ -1662,7 +1672,7 @@ var Session = class {
 			this.#token.current = token;
 			const Socket = this.#socket ?? await nodeSocket();
 			if (this.#next !== placeholder) return;
-			this.#next = new Conn(new Socket(this.#url || ownUrl(), [PROTOCOL]), this.#pace, {
+			this.#next = new Conn(open(Socket, this.#url || ownUrl()), this.#pace, {
 				open: (conn) => this.#open(conn, token),
 				push: (conn, push) => this.#push(conn, push),
 				pong: (conn) => this.#owner.pong(conn),
@@ -1672,7 +1682,7 @@ var Session = class {
 		} catch (error) {
 			if (this.#next !== placeholder) return;
 			this.#next = null;
-			if (error instanceof NoSocket) return this.end(error, {
+			if (error instanceof Hopeless) return this.end(error, {
 				state: "closed",
 				reason: error.message
 			});
@@ -1869,14 +1879,19 @@ var Session = class {
 		return this.conn.call(method, params, onPart);
 	}
 };
-var NoSocket = class extends MusterError {
-	constructor() {
-		super({
-			name: "NO_WEBSOCKET",
-			message: "there is no WebSocket here: install the package ws, or give options.WebSocket a class"
-		});
+/** Why there will never be a socket. */
+var Hopeless = class extends MusterError {};
+function open(Socket, url) {
+	try {
+		return new Socket(url, [PROTOCOL]);
+	} catch (error) {
+		const { name, message } = asError(error);
+		throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({
+			name: "BAD_URL",
+			message
+		}) : error;
 	}
-};
+}
 /** Node has a WebSocket since version 22; before that, the package ws is one. */
 async function nodeSocket() {
 	const name = "ws";
@@ -1887,10 +1902,17 @@ async function nodeSocket() {
 			name
 )).WebSocket;
 	} catch {
-		throw new NoSocket();
+		throw new Hopeless({
+			name: "NO_WEBSOCKET",
+			message: "there is no WebSocket here: install the package ws, or give options.WebSocket a class"
+		});
 	}
 }
 function ownUrl() {
+	if (!globalThis.location) throw new Hopeless({
+		name: "BAD_URL",
+		message: "there is no page here: give options.url"
+	});
 	const { protocol, host } = globalThis.location;
 	return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
 }
@@ -2209,6 +2231,7 @@ var Room = class {
 };
 // src/wishes.ts
 const BAD_REQUEST = 107;
+const TOO_LARGE = 125;
 const ROOMS = {
 	ids: 50,
 	bytes: 12288
@@ -2317,7 +2340,7 @@ var Wishes = class {
 		for (const u of users) conn.asked.add(u);
 		const apply = (part) => conn === this.#on.conn() && this.#view.snapshot(users, part, mark);
 		conn.call("watch", { add: users }, apply).catch((e) => {
-			if (e.code === BAD_REQUEST && conn === this.#on.conn()) this.#sift(conn, users, e);
+			if ([BAD_REQUEST, TOO_LARGE].includes(e.code) && conn === this.#on.conn()) this.#sift(conn, users, e);
 			else this.amiss(conn, e, () => users.forEach((u) => conn.asked.delete(u)));
 		});
 	}

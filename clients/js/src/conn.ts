@@ -46,6 +46,7 @@ interface Call {
 export const ANSWER_MS = 10_000;
 /** @internal Close codes that follow what the server, or a proxy before it, cannot read. */
 export const UNREADABLE = [1007, 1009, 4001, 4002];
+const BAD_REQUEST = 107;
 const RATE_LIMITED = 111;
 const WISHES: Method[] = ["watch", "room.enter", "room.leave", "history"]; // there may be many, and they do not hold up what the user does
 const PING_MS = 1_000; // how late a ping may be
@@ -215,6 +216,11 @@ export class Conn {
       clearTimeout(call.timer);
       call.timer = setTimeout(() => this.#queue(id, call.method), error.retry_after_ms ?? 1_000);
       return;
+    }
+    if (error?.code === BAD_REQUEST && call.method === "connect") { // the close that follows would say to come back
+      this.#settle(id, (c) => c.reject(new MusterError(error)));
+      this.parting = { code: error.code, reason: error.message ?? "", reconnect: false };
+      return this.end(error.code);
     }
     if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
     const body: object & { done?: boolean } = m[call.method] ?? {};

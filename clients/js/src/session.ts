@@ -96,7 +96,7 @@ export class Session {
       this.#token.current = token;
       const Socket = this.#socket ?? (await nodeSocket());
       if (this.#next !== placeholder) return;
-      this.#next = new Conn(new Socket(this.#url || ownUrl(), [PROTOCOL]), this.#pace, {
+      this.#next = new Conn(open(Socket, this.#url || ownUrl()), this.#pace, {
         open: (conn) => this.#open(conn, token),
         push: (conn, push) => this.#push(conn, push),
         pong: (conn) => this.#owner.pong(conn),
@@ -106,7 +106,7 @@ export class Session {
     } catch (error) {
       if (this.#next !== placeholder) return;
       this.#next = null;
-      if (error instanceof NoSocket) return this.end(error, { state: "closed", reason: error.message });
+      if (error instanceof Hopeless) return this.end(error, { state: "closed", reason: error.message });
       this.#owner.error(error);
       this.#retry(0, String(asError(error).message), 0);
     }
@@ -264,9 +264,15 @@ export class Session {
   }
 }
 
-class NoSocket extends MusterError {
-  constructor() {
-    super({ name: "NO_WEBSOCKET", message: "there is no WebSocket here: install the package ws, or give options.WebSocket a class" });
+/** Why there will never be a socket. */
+class Hopeless extends MusterError {}
+
+function open(Socket: SocketClass, url: string): Socket {
+  try {
+    return new Socket(url, [PROTOCOL]);
+  } catch (error) {
+    const { name, message } = asError(error); // SecurityError: ws from a page of https
+    throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({ name: "BAD_URL", message }) : error;
   }
 }
 
@@ -276,11 +282,13 @@ async function nodeSocket(): Promise<SocketClass> {
   try {
     return (await import(/* @vite-ignore */ /* webpackIgnore: true */ name)).WebSocket;
   } catch {
-    throw new NoSocket();
+    const message = "there is no WebSocket here: install the package ws, or give options.WebSocket a class";
+    throw new Hopeless({ name: "NO_WEBSOCKET", message });
   }
 }
 
 function ownUrl(): string {
+  if (!globalThis.location) throw new Hopeless({ name: "BAD_URL", message: "there is no page here: give options.url" });
   const { protocol, host } = globalThis.location;
   return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
 }

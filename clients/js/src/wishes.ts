@@ -9,6 +9,7 @@ import type { View } from "./view.js";
 import type * as wire from "./wire.js";
 
 const BAD_REQUEST = 107;
+const TOO_LARGE = 125;
 const ROOMS = { ids: 50, bytes: 12_288 }; // in a connect, beside the watched users and the token
 
 /** Of the event `room`: what changed in a room that was entered, or why it could not be and is no longer wanted. */
@@ -130,7 +131,7 @@ export class Wishes {
     for (const u of users) conn.asked.add(u);
     const apply = (part: wire.WatchReply) => conn === this.#on.conn() && this.#view.snapshot(users, part, mark);
     conn.call("watch", { add: users }, apply).catch((e) => {
-      if (e.code === BAD_REQUEST && conn === this.#on.conn()) this.#sift(conn, users, e);
+      if ([BAD_REQUEST, TOO_LARGE].includes(e.code) && conn === this.#on.conn()) this.#sift(conn, users, e);
       else this.amiss(conn, e, () => users.forEach((u) => conn.asked.delete(u)));
     });
   }

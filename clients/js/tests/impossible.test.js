@@ -105,3 +105,45 @@ test("a connect that is refused without any wish is refused for good", async () 
   await refused;
   assert.equal(m.connection.state, "closed");
 });
+
+test("so it is when the server closes in the same breath, and says to come back", async () => {
+  const m = client({ deviceId: "Ann's laptop" });
+  const refused = assert.rejects(m.connect(), { code: 107, message: bad.message });
+  for (const n of [0, 1]) {
+    await turn();
+    Socket.all[n].open();
+    await turn();
+    Socket.all[n].say({ id: 1, error: bad }, { push: { disconnect: { code: 4002, reconnect: true } } });
+    Socket.all[n].break(4002);
+  }
+  assert.equal(m.connection.state, "closed");
+  await refused;
+});
+
+test("an address to which no socket can be opened is not tried again", async () => {
+  const refusing = (name) => class {
+    constructor() {
+      throw new DOMException("not this address", name);
+    }
+  };
+  for (const [options, why] of [
+    [{ WebSocket: refusing("SyntaxError") }, /not this address/],
+    [{ WebSocket: refusing("SecurityError") }, /not this address/],
+    [{ url: undefined }, /options.url/],
+  ]) {
+    const m = client(options);
+    const refused = assert.rejects(m.connect(), why);
+    await turn();
+    assert.equal(m.connection.state, "closed");
+    await refused;
+  }
+});
+
+test("a user whose id fits no frame is watched no longer", async () => {
+  const m = client();
+  await up(m);
+  m.watch("x".repeat(70_000), "bob");
+  await turn();
+  assert.equal(m.watched.length, 1);
+  assert.equal(m.events("error").length, 1);
+});
