@@ -1210,6 +1210,24 @@ const WISHES$1 = [
 ];
 const PING_MS = 1e3;
 const ALIVE_MS = 2e3;
+const SETTERS = [
+	"status",
+	"claim",
+	"claim.end",
+	"audience",
+	"watch",
+	"room.enter",
+	"room.leave",
+	"contact",
+	"block",
+	"notify_when",
+	"device",
+	"conversation"
+];
+function subjectOf(method, params) {
+	const { user, room, id } = params ?? {};
+	return SETTERS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
+}
 var Conn = class {
 	#ws;
 	#on;
@@ -1286,10 +1304,12 @@ var Conn = class {
 		});
 		const why = fault(text, method);
 		if (why) return Promise.reject(why);
+		const subject = subjectOf(method, params);
 		return new Promise((resolve, reject) => {
 			this.#calls.set(id, {
 				method,
 				text,
+				subject,
 				resolve,
 				reject,
 				onPart
@@ -1300,6 +1320,21 @@ var Conn = class {
 	}
 	#queue(id, method) {
 		this.#pace.run(() => this.#ask(id), WISHES$1.includes(method));
+	}
+	#repeat(first, subject, ms) {
+		this.#pace.pause(ms);
+		for (const [old, call] of [...this.#calls]) {
+			if (old < first || call.subject !== subject) continue;
+			const id = ++this.#id;
+			this.#settle(old, () => this.#calls.set(id, {
+				...call,
+				text: encode({
+					...JSON.parse(call.text),
+					id
+				})
+			}));
+			this.#queue(id, call.method);
+		}
 	}
 	#ask(id) {
 		const call = this.#calls.get(id);
@@ -1364,8 +1399,10 @@ var Conn = class {
 		if (!call) return;
 		const { error } = m;
 		if (error?.code === RATE_LIMITED$1 && this.openedAt) {
+			const ms = error.retry_after_ms ?? 1e3;
+			if (call.subject) return this.#repeat(id, call.subject, ms);
 			clearTimeout(call.timer);
-			call.timer = setTimeout(() => this.#queue(id, call.method), error.retry_after_ms ?? 1e3);
+			call.timer = setTimeout(() => this.#queue(id, call.method), ms);
 			return;
 		}
 		if (error?.code === BAD_REQUEST$1 && call.method === "connect") {
@@ -1388,6 +1425,10 @@ var Pace = class {
 	#each = 55;
 	#burst = 40;
 	#full = 0;
+	#pause = {
+		from: 0,
+		ms: 0
+	};
 	#queue = [];
 	#many = [];
 	#turn = false;
@@ -1399,10 +1440,7 @@ var Pace = class {
 	go() {
 		clearTimeout(this.#timer);
 		while (this.#queue.length || this.#many.length) {
-			const now = Date.now();
-			const most = this.#burst * this.#each;
-			this.#full = Math.min(Math.max(this.#full, now), now + most);
-			const wait = this.#full + this.#each - now - most;
+			const wait = this.#wait();
 			if (wait > 0) {
 				this.#timer = setTimeout(() => this.go(), wait);
 				return;
@@ -1411,6 +1449,20 @@ var Pace = class {
 			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
 			if ((first.shift() ?? second.shift())?.()) this.#full += this.#each;
 		}
+	}
+	#wait() {
+		const now = Date.now();
+		const most = this.#burst * this.#each;
+		this.#full = Math.min(Math.max(this.#full, now), now + most);
+		const { from, ms } = this.#pause;
+		return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
+	}
+	pause(ms) {
+		this.#pause = {
+			from: Date.now(),
+			ms
+		};
+		this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
 	}
 	slower() {
 		this.#each = Math.min(this.#each * 2, 1e3);

@@ -36,6 +36,7 @@ export interface Listener {
 interface Call {
   method: Method;
   text: string;
+  subject: string;
   resolve(reply: object): void;
   reject(error: MusterError): void;
   onPart: ((part: never) => void) | undefined;
@@ -51,6 +52,17 @@ const RATE_LIMITED = 111;
 const WISHES: Method[] = ["watch", "room.enter", "room.leave", "history"]; // there may be many, and they do not hold up what the user does
 const PING_MS = 1_000; // how late a ping may be
 const ALIVE_MS = 2_000; // for any answer, once the server is doubted
+
+const SETTERS: Method[] = [
+  "status", "claim", "claim.end", "audience", "watch", "room.enter", "room.leave", "contact", "block", "notify_when",
+  "device", "conversation",
+];
+
+/** What a command sets, so that the last one about it counts; "": nothing. */
+function subjectOf(method: Method, params: object | undefined): string {
+  const { user, room, id } = (params ?? {}) as Record<string, unknown>;
+  return SETTERS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
+}
 
 /** @internal One socket: commands and their replies, and the watchdog. */
 export class Conn {
@@ -140,14 +152,25 @@ export class Conn {
     const text = encode({ id, [method]: params });
     const why = fault(text, method);
     if (why) return Promise.reject(why);
+    const subject = subjectOf(method, params);
     return new Promise((resolve, reject) => {
-      this.#calls.set(id, { method, text, resolve: resolve as Call["resolve"], reject, onPart });
+      this.#calls.set(id, { method, text, subject, resolve: resolve as Call["resolve"], reject, onPart });
       if (method === "connect") this.#ask(id); // for which the server waits 5 s
       else this.#queue(id, method);
     });
   }
   #queue(id: number, method: Method): void {
     this.#pace.run(() => this.#ask(id), WISHES.includes(method));
+  }
+  /** Says a command again after a time, and behind it the later ones about its subject: they may have overtaken it. */
+  #repeat(first: number, subject: string, ms: number): void {
+    this.#pace.pause(ms);
+    for (const [old, call] of [...this.#calls]) {
+      if (old < first || call.subject !== subject) continue;
+      const id = ++this.#id; // an answer to the old one counts for nothing
+      this.#settle(old, () => this.#calls.set(id, { ...call, text: encode({ ...JSON.parse(call.text), id }) }));
+      this.#queue(id, call.method);
+    }
   }
   #ask(id: number): boolean {
     const call = this.#calls.get(id);
@@ -213,8 +236,10 @@ export class Conn {
     if (!call) return;
     const { error } = m;
     if (error?.code === RATE_LIMITED && this.openedAt) { // it was not looked at
+      const ms = error.retry_after_ms ?? 1_000;
+      if (call.subject) return this.#repeat(id, call.subject, ms);
       clearTimeout(call.timer);
-      call.timer = setTimeout(() => this.#queue(id, call.method), error.retry_after_ms ?? 1_000);
+      call.timer = setTimeout(() => this.#queue(id, call.method), ms);
       return;
     }
     if (error?.code === BAD_REQUEST && call.method === "connect") { // the close that follows would say to come back

@@ -3,6 +3,7 @@ export class Pace {
   #each = 55; // ms
   #burst = 40; // the rest is for what cannot wait
   #full = 0; // when so many may go at once again
+  #pause = { from: 0, ms: 0 };
   #queue: (() => boolean)[] = [];
   #many: (() => boolean)[] = []; // take turns with those
   #turn = false;
@@ -17,10 +18,7 @@ export class Pace {
   go(): void {
     clearTimeout(this.#timer);
     while (this.#queue.length || this.#many.length) {
-      const now = Date.now();
-      const most = this.#burst * this.#each;
-      this.#full = Math.min(Math.max(this.#full, now), now + most); // the clock may have jumped
-      const wait = this.#full + this.#each - now - most;
+      const wait = this.#wait();
       if (wait > 0) {
         this.#timer = setTimeout(() => this.go(), wait);
         return;
@@ -30,6 +28,19 @@ export class Pace {
       const send = first.shift() ?? second.shift();
       if (send?.()) this.#full += this.#each;
     }
+  }
+  /** How long it is until the next one may go. */
+  #wait(): number {
+    const now = Date.now();
+    const most = this.#burst * this.#each;
+    this.#full = Math.min(Math.max(this.#full, now), now + most); // the clock may have jumped
+    const { from, ms } = this.#pause;
+    return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
+  }
+  /** The server takes nothing for a time, and few at once then. */
+  pause(ms: number): void {
+    this.#pause = { from: Date.now(), ms };
+    this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
   }
   /** The server takes less than that. */
   slower(): void {

@@ -1,7 +1,7 @@
 // A client that has much to say at once, and a server with the limits of edge/limits.go.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import { Socket, client, pass, turn } from "./harness.js";
+import { Socket, client, pass, turn, up } from "./harness.js";
 
 /**
  * Welcomes the client on a socket, and answers each command as a server does that takes `rate` a second and `burst`
@@ -21,14 +21,14 @@ async function serve(socket, { rate = 20, burst = 50 } = {}) {
   socket.send = (text) => {
     const { id, ...command } = JSON.parse(text);
     const [method] = Object.keys(command);
-    const { room, user, rooms } = command[method];
+    const { room, user, text: status, rooms } = command[method];
     queueMicrotask(() => {
       if (!hard()) return socket.onclose && socket.break(4008, "rate_limited");
       if (!soft()) {
         seen.limited++;
         return socket.say({ id, error: { code: 111, name: "RATE_LIMITED", retryable: true, retry_after_ms: 1_000 / rate } });
       }
-      seen.done.push(...(rooms?.map((r) => r.room) ?? [room ?? user]));
+      seen.done.push(...(rooms?.map((r) => r.room) ?? [room ?? user ?? status]));
       socket.say({ id, [method]: method === "connect" ? { session_id: "s1", user: "alice", done: true } : { ver: [1, 1] } });
     });
   };
@@ -104,4 +104,31 @@ test("a move to another node does not wait for what is still to be said", async 
   Socket.all[1].open();
   await turn();
   assert.equal(Socket.all[1].of("connect").length, 1);
+});
+
+test("a status that was limited does not replace a later one", async () => {
+  const m = await started();
+  const seen = await serve(Socket.all[0], { rate: 5, burst: 10 });
+  const said = names.slice(0, 20);
+  for (const text of said) {
+    m.setStatus({ text }).catch(() => {});
+    await pass(60);
+  }
+  await steps(100);
+  assert.deepEqual(seen.done, said);
+});
+
+test("what has overtaken a limited command about the same thing is said again behind it", async () => {
+  const m = client();
+  const s = await up(m);
+  const all = Promise.all([m.contact("bob", "approve"), m.contact("cat", "approve"), m.contact("bob", "deny")]);
+  const answer = (commands) => s.say(...commands.map(({ id }) => ({ id, contact: {} })));
+  const [first, ...others] = s.of("contact");
+  s.say({ id: first.id, error: { code: 111, retryable: true, retry_after_ms: 10 } });
+  answer(others);
+  await steps(3);
+  const again = s.of("contact").slice(3);
+  assert.deepEqual(again.map((c) => c.contact), [first.contact, others[1].contact]);
+  answer(again);
+  await all;
 });
