@@ -1200,8 +1200,9 @@ const UNREADABLE = [
 	4001,
 	4002
 ];
+const TOO_FAST = 4008;
 const BAD_REQUEST$1 = 107;
-const RATE_LIMITED$1 = 111;
+const RATE_LIMITED = 111;
 const WISHES$1 = [
 	"watch",
 	"room.enter",
@@ -1228,6 +1229,7 @@ function subjectOf(method, params) {
 	const { user, room, id } = params ?? {};
 	return SETTERS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
+var HeldBack = class extends MusterError {};
 var Conn = class {
 	#ws;
 	#on;
@@ -1345,10 +1347,20 @@ var Conn = class {
 			retryable: true
 		});
 		call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
+		call.sent = true;
 		this.#write(call.text);
 		return true;
 	}
+	handOver(all = false) {
+		const held = new HeldBack({
+			name: "DISCONNECTED",
+			message: "the connection was lost",
+			retryable: true
+		});
+		for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
+	}
 	end(code, reason = "") {
+		this.handOver(code === TOO_FAST);
 		this.discard(void 0, UNREADABLE.includes(code) ? `closed with ${code} ${reason}` : "");
 		this.#on.lost(this, code, reason);
 	}
@@ -1398,7 +1410,8 @@ var Conn = class {
 		const call = this.#calls.get(id);
 		if (!call) return;
 		const { error } = m;
-		if (error?.code === RATE_LIMITED$1 && this.openedAt) {
+		if (error?.code === RATE_LIMITED && this.openedAt) {
+			call.sent = false;
 			const ms = error.retry_after_ms ?? 1e3;
 			if (call.subject) return this.#repeat(id, call.subject, ms);
 			clearTimeout(call.timer);
@@ -1538,7 +1551,6 @@ const WISHES = [
 	4507,
 	...UNREADABLE
 ];
-const RATE_LIMITED = 4008;
 const STEADY_MS = 1e4;
 var Session = class {
 	#owner;
@@ -1549,6 +1561,7 @@ var Session = class {
 	#timer;
 	#pace = new Pace();
 	#tries = 0;
+	#ends = 0;
 	#refusals = 0;
 	#plain = false;
 	#waiting = [];
@@ -1639,6 +1652,7 @@ var Session = class {
 	#welcome(conn, reply) {
 		conn.openedAt = Date.now();
 		conn.expectPings(reply.ping_ms);
+		this.conn?.handOver();
 		this.conn?.discard();
 		this.conn = conn;
 		this.#next = null;
@@ -1682,7 +1696,7 @@ var Session = class {
 		if (part) [code, reason] = [part.code || code, part.reason || reason];
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
-		if (code === RATE_LIMITED) this.#pace.slower();
+		if (code === 4008) this.#pace.slower();
 		this.#plain = opening && !this.#plain && WISHES.includes(code);
 		if (this.#plain) return void this.dial();
 		const refused = REFUSED.includes(code);
@@ -1735,6 +1749,7 @@ var Session = class {
 	}
 	end(error, connection, code) {
 		this.#token.current = null;
+		this.#ends++;
 		this.#owner.ended();
 		this.drop(code);
 		for (const { reject } of this.#waiting.splice(0)) reject(error);
@@ -1778,7 +1793,13 @@ var Session = class {
 	}
 	async call(method, params, onPart) {
 		while (!this.conn) await this.up();
-		return this.conn.call(method, params, onPart);
+		const ends = this.#ends;
+		try {
+			return await this.conn.call(method, params, onPart);
+		} catch (error) {
+			if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
+			throw error;
+		}
 	}
 };
 var Hopeless = class extends MusterError {};

@@ -1314,8 +1314,10 @@ const UNREADABLE = [
 	4001,
 	4002
 ];
+/** @internal The close code for more commands than the server takes. */
+const TOO_FAST = 4008;
 const BAD_REQUEST$1 = 107;
-const RATE_LIMITED$1 = 111;
+const RATE_LIMITED = 111;
 const WISHES$1 = [
 	"watch",
 	"room.enter",
@@ -1343,6 +1345,8 @@ function subjectOf(method, params) {
 	const { user, room, id } = params ?? {};
 	return SETTERS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
+/** @internal Of a command that was held back for the rate when its socket went: it is for the next one. */
+var HeldBack = class extends MusterError {};
 /** @internal One socket: commands and their replies, and the watchdog. */
 var Conn = class {
 	#ws;
@@ -1472,11 +1476,22 @@ var Conn = class {
 			retryable: true
 		});
 		call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
+		call.sent = true;
 		this.#write(call.text);
 		return true;
 	}
+	/** Another socket follows: gives back the commands that wait for their turn, or all. */
+	handOver(all = false) {
+		const held = new HeldBack({
+			name: "DISCONNECTED",
+			message: "the connection was lost",
+			retryable: true
+		});
+		for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
+	}
 	/** Closes the socket and reports code at once, without waiting for the peer. */
 	end(code, reason = "") {
+		this.handOver(code === TOO_FAST);
 		this.discard(void 0, UNREADABLE.includes(code) ? `closed with ${code} ${reason}` : "");
 		this.#on.lost(this, code, reason);
 	}
@@ -1530,7 +1545,8 @@ var Conn = class {
 		const call = this.#calls.get(id);
 		if (!call) return;
 		const { error } = m;
-		if (error?.code === RATE_LIMITED$1 && this.openedAt) {
+		if (error?.code === RATE_LIMITED && this.openedAt) {
+			call.sent = false;
 			const ms = error.retry_after_ms ?? 1e3;
 			if (call.subject) return this.#repeat(id, call.subject, ms);
 			clearTimeout(call.timer);
@@ -1680,7 +1696,6 @@ const WISHES = [
 	4507,
 	...UNREADABLE
 ];
-const RATE_LIMITED = 4008;
 const STEADY_MS = 1e4;
 /** @internal Stays connected: opens sockets, and decides what follows when one is lost. */
 var Session = class {
@@ -1692,6 +1707,7 @@ var Session = class {
 	#timer;
 	#pace = new Pace();
 	#tries = 0;
+	#ends = 0;
 	#refusals = 0;
 	#plain = false;
 	#waiting = [];
@@ -1790,6 +1806,7 @@ var Session = class {
 	#welcome(conn, reply) {
 		conn.openedAt = Date.now();
 		conn.expectPings(reply.ping_ms);
+		this.conn?.handOver();
 		this.conn?.discard();
 		this.conn = conn;
 		this.#next = null;
@@ -1833,7 +1850,7 @@ var Session = class {
 		if (part) [code, reason] = [part.code || code, part.reason || reason];
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
-		if (code === RATE_LIMITED) this.#pace.slower();
+		if (code === 4008) this.#pace.slower();
 		this.#plain = opening && !this.#plain && WISHES.includes(code);
 		if (this.#plain) return void this.dial();
 		const refused = REFUSED.includes(code);
@@ -1887,6 +1904,7 @@ var Session = class {
 	}
 	end(error, connection, code) {
 		this.#token.current = null;
+		this.#ends++;
 		this.#owner.ended();
 		this.drop(code);
 		for (const { reject } of this.#waiting.splice(0)) reject(error);
@@ -1932,7 +1950,13 @@ var Session = class {
 	}
 	async call(method, params, onPart) {
 		while (!this.conn) await this.up();
-		return this.conn.call(method, params, onPart);
+		const ends = this.#ends;
+		try {
+			return await this.conn.call(method, params, onPart);
+		} catch (error) {
+			if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
+			throw error;
+		}
 	}
 };
 /** Why there will never be a socket. */

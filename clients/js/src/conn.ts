@@ -37,6 +37,7 @@ interface Call {
   method: Method;
   text: string;
   subject: string;
+  sent?: boolean; // and not refused for the rate
   resolve(reply: object): void;
   reject(error: MusterError): void;
   onPart: ((part: never) => void) | undefined;
@@ -47,6 +48,8 @@ interface Call {
 export const ANSWER_MS = 10_000;
 /** @internal Close codes that follow what the server, or a proxy before it, cannot read. */
 export const UNREADABLE = [1007, 1009, 4001, 4002];
+/** @internal The close code for more commands than the server takes. */
+export const TOO_FAST = 4008;
 const BAD_REQUEST = 107;
 const RATE_LIMITED = 111;
 const WISHES: Method[] = ["watch", "room.enter", "room.leave", "history"]; // there may be many, and they do not hold up what the user does
@@ -63,6 +66,9 @@ function subjectOf(method: Method, params: object | undefined): string {
   const { user, room, id } = (params ?? {}) as Record<string, unknown>;
   return SETTERS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
+
+/** @internal Of a command that was held back for the rate when its socket went: it is for the next one. */
+export class HeldBack extends MusterError {}
 
 /** @internal One socket: commands and their replies, and the watchdog. */
 export class Conn {
@@ -177,12 +183,20 @@ export class Conn {
     if (!call) return false;
     const late = new MusterError({ name: "TIMEOUT", message: `no answer to ${call.method}`, retryable: true });
     call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
+    call.sent = true;
     this.#write(call.text);
     return true;
   }
 
+  /** Another socket follows: gives back the commands that wait for their turn, or all. */
+  handOver(all = false): void {
+    const held = new HeldBack({ name: "DISCONNECTED", message: "the connection was lost", retryable: true });
+    for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
+  }
+
   /** Closes the socket and reports code at once, without waiting for the peer. */
   end(code: number, reason = ""): void {
+    this.handOver(code === TOO_FAST);
     this.discard(undefined, UNREADABLE.includes(code) ? `closed with ${code} ${reason}` : "");
     this.#on.lost(this, code, reason);
   }
@@ -236,6 +250,7 @@ export class Conn {
     if (!call) return;
     const { error } = m;
     if (error?.code === RATE_LIMITED && this.openedAt) { // it was not looked at
+      call.sent = false;
       const ms = error.retry_after_ms ?? 1_000;
       if (call.subject) return this.#repeat(id, call.subject, ms);
       clearTimeout(call.timer);

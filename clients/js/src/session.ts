@@ -1,4 +1,5 @@
-import { ANSWER_MS, type Answer, Conn, type Method, type Params, type Socket, UNREADABLE } from "./conn.js";
+import { ANSWER_MS, Conn, HeldBack, TOO_FAST, UNREADABLE } from "./conn.js";
+import type { Answer, Method, Params, Socket } from "./conn.js";
 import { MusterError, asError } from "./error.js";
 import { Pace } from "./pace.js";
 import { backoff, verdict } from "./retry.js";
@@ -9,7 +10,6 @@ const PROTOCOL = "muster.v1.json";
 const REFUSED = [101, 4504]; // the token
 const EXPIRED = [109, 4013];
 const WISHES = [103, 106, 107, 125, 4507, ...UNREADABLE]; // perhaps refused for one of many wishes
-const RATE_LIMITED = 4008;
 const STEADY_MS = 10_000; // a conn that lived so long starts the back-off anew
 
 /**
@@ -57,6 +57,7 @@ export class Session {
   #timer?: ReturnType<typeof setTimeout>; // for the next dial
   #pace = new Pace();
   #tries = 0;
+  #ends = 0; // how often it was closed
   #refusals = 0; // of tokens, in a row
   #plain = false; // the last connect was refused, and perhaps not for itself
   #waiting: { resolve(): void; reject(error: Error): void }[] = []; // for the connection
@@ -149,6 +150,7 @@ export class Session {
   #welcome(conn: Conn, reply: wire.ConnectReply): void {
     conn.openedAt = Date.now();
     conn.expectPings(reply.ping_ms);
+    this.conn?.handOver();
     this.conn?.discard(); // make before break: the new socket is there
     this.conn = conn;
     this.#next = null;
@@ -187,7 +189,7 @@ export class Session {
     if (part) [code, reason] = [part.code || code, part.reason || reason];
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
-    if (code === RATE_LIMITED) this.#pace.slower();
+    if (code === TOO_FAST) this.#pace.slower();
     this.#plain = opening && !this.#plain && WISHES.includes(code);
     if (this.#plain) return void this.dial(); // then each wish is refused by itself
     const refused = REFUSED.includes(code);
@@ -221,6 +223,7 @@ export class Session {
   }
   end(error: Error, connection: Connection, code?: number): void {
     this.#token.current = null; // the next connect may be another user's
+    this.#ends++;
     this.#owner.ended();
     this.drop(code);
     for (const { reject } of this.#waiting.splice(0)) reject(error);
@@ -260,7 +263,13 @@ export class Session {
   }
   async call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {
     while (!this.conn) await this.up(); // it may be gone before this goes on
-    return this.conn.call(method, params, onPart);
+    const ends = this.#ends;
+    try {
+      return await this.conn.call(method, params, onPart);
+    } catch (error) {
+      if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
+      throw error;
+    }
   }
 }
 

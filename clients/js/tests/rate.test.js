@@ -132,3 +132,32 @@ test("what has overtaken a limited command about the same thing is said again be
   answer(again);
   await all;
 });
+
+test("invitations go on with the next socket when the server has closed for their rate", async () => {
+  const m = await started();
+  let done = 0;
+  for (const user of names) m.contact(user, "subscribe").then(() => done++, () => {});
+  for (let i = 0; i < 60; i++) {
+    if (Socket.all.at(-1).readyState === 0) await serve(Socket.all.at(-1), { rate: 5, burst: 10 });
+    await steps(20);
+  }
+  assert.equal(done, 200);
+});
+
+for (const [how, end, goOn] of [
+  ["a lost socket", (s) => s.break(), true],
+  ["a move", (s) => s.say({ push: { reconnect: {} } }), true],
+  ["a goodbye", (_, m) => (m.bye(), m.connect()), false], // the next user may be another one
+]) {
+  test(`invitations that wait for their turn ${goOn ? "outlive" : "end with"} ${how}`, async () => {
+    const m = await started();
+    const before = await serve(Socket.all[0]);
+    for (const user of names) m.contact(user, "subscribe").catch(() => {});
+    await turn();
+    end(Socket.all[0], m);
+    await pass(200);
+    const after = await serve(Socket.all[1]);
+    await steps(200);
+    assert.deepEqual(after.done, goOn ? names.slice(before.done.length) : []);
+  });
+}
