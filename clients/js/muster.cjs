@@ -1295,6 +1295,9 @@ var Conn = class {
 		if (why) this.#on.stray(why);
 		else this.#write(text);
 	}
+	offer(command) {
+		if (this.#pace.slip()) this.send(command);
+	}
 	#write(text) {
 		if (this.#ws.readyState === 1) this.#ws.send(text);
 	}
@@ -1442,6 +1445,7 @@ var Pace = class {
 		from: 0,
 		ms: 0
 	};
+	#slipped = 0;
 	#queue = [];
 	#many = [];
 	#turn = false;
@@ -1462,6 +1466,12 @@ var Pace = class {
 			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
 			if ((first.shift() ?? second.shift())?.()) this.#full += this.#each;
 		}
+	}
+	slip() {
+		if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1e3) return false;
+		this.#slipped = Date.now();
+		this.#full += this.#each;
+		return true;
 	}
 	#wait() {
 		const now = Date.now();
@@ -2564,10 +2574,11 @@ var Muster = class extends Target {
 	}
 	typing({ stop = false, ...target }) {
 		if (!stop) this.#input();
-		if (this.#typists.news({
+		if (!this.#typists.news({
 			...target,
 			stop
-		})) this.#session.conn?.send({ typing: stop ? {
+		})) return;
+		this.#session.conn?.offer({ typing: stop ? {
 			...target,
 			stop
 		} : target });

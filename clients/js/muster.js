@@ -1419,6 +1419,10 @@ var Conn = class {
 		if (why) this.#on.stray(why);
 		else this.#write(text);
 	}
+	/** Sends what is of the moment, unless the rate has no room for it. */
+	offer(command) {
+		if (this.#pace.slip()) this.send(command);
+	}
 	#write(text) {
 		if (this.#ws.readyState === 1) this.#ws.send(text);
 	}
@@ -1578,6 +1582,7 @@ var Pace = class {
 		from: 0,
 		ms: 0
 	};
+	#slipped = 0;
 	#queue = [];
 	#many = [];
 	#turn = false;
@@ -1600,6 +1605,13 @@ var Pace = class {
 			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
 			if ((first.shift() ?? second.shift())?.()) this.#full += this.#each;
 		}
+	}
+	/** Whether one that cannot wait may go now. One a second may, ahead of the others. */
+	slip() {
+		if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1e3) return false;
+		this.#slipped = Date.now();
+		this.#full += this.#each;
+		return true;
 	}
 	/** How long it is until the next one may go. */
 	#wait() {
@@ -2796,10 +2808,11 @@ var Muster = class extends Target {
 	*/
 	typing({ stop = false, ...target }) {
 		if (!stop) this.#input();
-		if (this.#typists.news({
+		if (!this.#typists.news({
 			...target,
 			stop
-		})) this.#session.conn?.send({ typing: stop ? {
+		})) return;
+		this.#session.conn?.offer({ typing: stop ? {
 			...target,
 			stop
 		} : target });

@@ -145,6 +145,10 @@ export class Conn {
     if (why) this.#on.stray(why);
     else this.#write(text);
   }
+  /** Sends what is of the moment, unless the rate has no room for it. */
+  offer(command: wire.Command): void {
+    if (this.#pace.slip()) this.send(command);
+  }
   #write(text: string): void {
     if (this.#ws.readyState === 1) this.#ws.send(text);
   }

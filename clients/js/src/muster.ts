@@ -267,7 +267,8 @@ export class Muster extends Target<MusterEvents> {
    */
   typing({ stop = false, ...target }: wire.Typing): void {
     if (!stop) this.#input();
-    if (this.#typists.news({ ...target, stop })) this.#session.conn?.send({ typing: stop ? { ...target, stop } : target });
+    if (!this.#typists.news({ ...target, stop })) return;
+    this.#session.conn?.offer({ typing: stop ? { ...target, stop } : target });
   }
 
   /** Enters a room, or subscribes to it only; its occupants arrive as `room` events. Called again, it changes how. */

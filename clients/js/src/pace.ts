@@ -4,6 +4,7 @@ export class Pace {
   #burst = 40; // the rest is for what cannot wait
   #full = 0; // when so many may go at once again
   #pause = { from: 0, ms: 0 };
+  #slipped = 0; // when the last one went that could not wait
   #queue: (() => boolean)[] = [];
   #many: (() => boolean)[] = []; // take turns with those
   #turn = false;
@@ -28,6 +29,13 @@ export class Pace {
       const send = first.shift() ?? second.shift();
       if (send?.()) this.#full += this.#each;
     }
+  }
+  /** Whether one that cannot wait may go now. One a second may, ahead of the others. */
+  slip(): boolean {
+    if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1_000) return false;
+    this.#slipped = Date.now();
+    this.#full += this.#each;
+    return true;
   }
   /** How long it is until the next one may go. */
   #wait(): number {

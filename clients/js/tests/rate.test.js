@@ -161,3 +161,11 @@ for (const [how, end, goOn] of [
     assert.deepEqual(after.done, goOn ? names.slice(before.done.length) : []);
   });
 }
+
+test("typing for 200 users does not cost the socket", async () => {
+  const m = await started();
+  const seen = await serve(Socket.all[0]);
+  for (const user of names) m.typing({ user });
+  await turn();
+  assert.deepEqual([m.connected, seen.limited, seen.done[0]], [true, 0, "n0"]);
+});
