@@ -763,7 +763,7 @@ var Outbox = class {
 	}
 	async start() {
 		if (this.#era === 0 && !this.#given.epoch) {
-			const { epoch = "", offset = 0 } = await this.#store.load() ?? {};
+			const { epoch = "", offset = 0 } = await this.#load() ?? {};
 			this.#given = {
 				epoch,
 				offset
@@ -773,6 +773,16 @@ var Outbox = class {
 		}
 		this.#stopped = false;
 		this.#run();
+	}
+	async #load() {
+		try {
+			return await this.#store.load();
+		} catch (error) {
+			if (asError(error)?.name !== "SecurityError") throw error;
+			this.#saved = false;
+			this.#on.error(error);
+			return null;
+		}
 	}
 	stop() {
 		this.#stopped = true;

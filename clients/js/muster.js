@@ -850,7 +850,7 @@ var Outbox = class {
 	/** Loads the position, the first time, and lets the handler go on. */
 	async start() {
 		if (this.#era === 0 && !this.#given.epoch) {
-			const { epoch = "", offset = 0 } = await this.#store.load() ?? {};
+			const { epoch = "", offset = 0 } = await this.#load() ?? {};
 			this.#given = {
 				epoch,
 				offset
@@ -860,6 +860,17 @@ var Outbox = class {
 		}
 		this.#stopped = false;
 		this.#run();
+	}
+	/** Storage that is forbidden holds no position. After another failure there may be one, and entries come twice. */
+	async #load() {
+		try {
+			return await this.#store.load();
+		} catch (error) {
+			if (asError(error)?.name !== "SecurityError") throw error;
+			this.#saved = false;
+			this.#on.error(error);
+			return null;
+		}
 	}
 	stop() {
 		this.#stopped = true;

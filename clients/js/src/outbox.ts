@@ -1,3 +1,4 @@
+import { asError } from "./error.js";
 import { backoff } from "./retry.js";
 import type { Store } from "./storage.js";
 import type * as wire from "./wire.js";
@@ -86,13 +87,24 @@ export class Outbox {
   /** Loads the position, the first time, and lets the handler go on. */
   async start(): Promise<void> {
     if (this.#era === 0 && !this.#given.epoch) {
-      const { epoch = "", offset = 0 } = (await this.#store.load()) ?? {};
+      const { epoch = "", offset = 0 } = (await this.#load()) ?? {};
       this.#given = { epoch, offset };
       this.#any = !offset;
       this.#done = this.#acked = offset;
     }
     this.#stopped = false;
     void this.#run();
+  }
+  /** Storage that is forbidden holds no position. After another failure there may be one, and entries come twice. */
+  async #load(): Promise<Position | null | undefined> {
+    try {
+      return await this.#store.load();
+    } catch (error) {
+      if (asError(error)?.name !== "SecurityError") throw error;
+      this.#saved = false;
+      this.#on.error(error);
+      return null;
+    }
   }
   stop(): void {
     this.#stopped = true;

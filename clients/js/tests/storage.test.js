@@ -67,3 +67,10 @@ test("a position that was spoiled is none", async () => {
   assert.deepEqual(s.of("connect")[0].connect.outbox, {});
   assert.deepEqual(m.got, [1]);
 });
+
+test("the application's own functions for the position meet forbidden storage: it goes on in memory", async () => {
+  const m = reader({ outbox: { position: { load: refuse("SecurityError"), save: refuse("SecurityError") } } });
+  await up(m, { outbox: { epoch: "e1", entries: entries(1, 3) } });
+  assert.deepEqual(m.got, [1, 2, 3]);
+  assert.equal(m.events("error").length, 1);
+});
