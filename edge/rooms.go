@@ -38,6 +38,7 @@ type seat struct {
 	since     int64                // when the user entered, as the core says, Unix ms: the next core is told it
 	sees      map[string]lastSight // occupants who are not seen alike by all; nil for most
 	blind     uint32               // of these, those whom it does not see at all
+	listed    bool                 // it was told who is there: sees and blind hold
 	before    *seat                // until the core has answered: what the session has if the enter fails
 }
 
@@ -153,6 +154,7 @@ func (h *hub) enterHere(m *entering) {
 			if reply.Ver != nil {
 				t.sees, t.blind = known, blocked(known)
 			}
+			t.listed = true
 			h.entered(m, reply, err)
 		})
 	})
@@ -218,6 +220,7 @@ func (r *roomHere) take(t *seat) {
 		if t.before, r.seats[i], t.sees, t.blind = r.seats[i], t, r.seats[i].sees, r.seats[i].blind; t.before.occupy {
 			t.since = t.before.since
 		}
+		t.listed = t.before.listed && t.before.subscribe
 		return
 	}
 	r.seats = append(r.seats, t)

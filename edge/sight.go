@@ -290,6 +290,9 @@ func (h *hub) tellRoom(term uint64, r *roomHere, c *link.RoomChange, found sight
 		if !t.subscribe || s == nil || s.phase() >= closing {
 			continue
 		}
+		if !t.listed && t.state.Sight != 0 && !c.All { // it may have a block there; the list that follows has this
+			continue
+		}
 		if plain && t.asAll(c) {
 			if all == nil {
 				all = newBroadcast(roomPush(term, c))

@@ -173,3 +173,31 @@ func TestRoomShowsWhatMayBeSeen(t *testing.T) {
 		}, func(c *edge.Config) { c.Hubs = hubs })
 	}
 }
+
+// Who enters is not told by the count that somebody is there with whom it has a block.
+func TestEnteringBesideABlock(t *testing.T) {
+	inBubble(t, func(t *testing.T, w *world) {
+		ann, bob := occupies(w, "ann"), occupies(w, "bob")
+		ann.raw(`{"block":{"add":["bob"]}}`)
+		bob.sees()
+		for _, before := range []string{`{"room.leave":{"room":"r"}}`, `{"room.enter":{"room":"r","enter_only":true}}`} {
+			for _, step := range []struct {
+				by   *occupant
+				line string
+			}{{ann, `{"room.leave":{"room":"r"}}`}, {bob, before}, {ann, `{"room.enter":{"room":"r"}}`}} {
+				step.by.raw(step.line)
+				bob.sees()
+			}
+			bob.raw(`{"id":9,"room.enter":{"room":"r","info":1}}`)
+			told := bob.frames()
+			for _, r := range told {
+				if r.GetPush().GetRoom().GetCount()+r.GetRoomEnter().GetCount() != 1 {
+					t.Errorf("after %s: %s", before, asJSON(r))
+				}
+			}
+			if len(told) == 0 {
+				t.Error("no answer")
+			}
+		}
+	})
+}
