@@ -86,6 +86,8 @@ func TestSpellings(t *testing.T) {
 		{"scheme", "POST", status, "authorization: bearer   " + freeKey + " ", zoe, 200, "Zoë 😀 €"},
 		{"an id is missing", "DELETE", "/v1/users//outbox", "", "", 404, ""},
 		{"a name is missing", "DELETE", "/v1/users/alice/", "", "", 404, ""},
+		{"dots for a name", "DELETE", "/v1/users/alice/contacts/..", "", "", 404, ""},
+		{"a dot for an id", "POST", "/v1/users/./status", "", zoe, 404, ""},
 		{"accepts HTML", "GET", "/v1/users/alice", "Accept: text/html, JSON;q=0.1", "", 200, ""},
 		{"If-Match", "POST", status, `If-Match: "x"`, zoe, 412, ""},
 		{"If-Match any", "POST", status, "If-Match: *", zoe, 200, "Zoë 😀 €"},

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -144,6 +145,8 @@ func needsKey(r *http.Request, route string) bool {
 	return strings.HasPrefix(path, "/v1/") && !strings.HasPrefix(path, "/v1/openapi.")
 }
 
+var missingID = regexp.MustCompile(`//|/\.\.?(/|$)`)
+
 // admit checks the key of what needs one, then whether the route exists.
 func (a *API) admit(w http.ResponseWriter, r *http.Request, route string) (app string, bound bool, refused *Error) {
 	if needsKey(r, route) {
@@ -157,7 +160,8 @@ func (a *API) admit(w http.ResponseWriter, r *http.Request, route string) (app s
 	if !isText(r.URL) {
 		return "", false, badRequest("path and query: want UTF-8")
 	}
-	if strings.Contains(r.URL.EscapedPath(), "//") { // the router would send the client to the path without it
+	// The router would send the client to the path without it: from a contact called .. to the erasure of its user.
+	if missingID.MatchString(r.URL.EscapedPath()) {
 		return "", false, httpError(http.StatusNotFound, "no such path: an id is missing in it")
 	}
 	if route != "" {
