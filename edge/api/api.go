@@ -141,7 +141,8 @@ func humaConfig(version string) huma.Config {
 		if err := decode(data, v); err != nil {
 			return fmt.Errorf("not valid JSON: %w", err)
 		}
-		if half := wire.HalfCharacter(data); half != nil { // the decoder would put another character there
+		// The decoder would put another character there.
+		if half := wire.HalfCharacter(data); half != nil && !inItem(half.Path) {
 			return half
 		}
 		return nil

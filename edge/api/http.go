@@ -148,7 +148,7 @@ func inUTF8(text []byte, charset string) []byte {
 			for i := range units {
 				units[i] = uint16(text[2*i+high])<<8 | uint16(text[2*i+1-high])
 			}
-			return bytes.TrimPrefix([]byte(string(utf16.Decode(units))), []byte("\ufeff"))
+			return bytes.TrimPrefix(fromUTF16(units), []byte("\ufeff"))
 		}
 	}
 	switch charset {
@@ -162,6 +162,19 @@ func inUTF8(text []byte, charset string) []byte {
 			}
 			return []byte(string(letters))
 		}
+	}
+	return text
+}
+
+// fromUTF16 leaves half a character in JSON text what it is, by an escape.
+func fromUTF16(units []uint16) (text []byte) {
+	for _, r := range utf16.Decode(units) {
+		if r == utf8.RuneError {
+			text = fmt.Appendf(text, `\u%04x`, units[0])
+		} else {
+			text = utf8.AppendRune(text, r)
+		}
+		units = units[utf16.RuneLen(r):]
 	}
 	return text
 }

@@ -69,6 +69,7 @@ func TestSpellings(t *testing.T) {
 		{"a mark", "POST", status, "Content-Type: application/json", "\ufeff" + zoe, 200, "Zoë 😀 €"},
 		{"UTF-16 from a file", "POST", status, "Content-Type: application/json", inUTF16("\ufeff"+zoe, 1), 200, "Zoë 😀 €"},
 		{"UTF-16", "POST", status, "Content-Type: application/json; charset=utf-16be", inUTF16(zoe, 0), 200, "Zoë 😀 €"},
+		{"half an emoji in UTF-16", "POST", status, "", strings.Replace(inUTF16(zoe, 0), "\xde\x00", "", 1), 400, ""},
 		{"Latin-1", "POST", status, "Content-Type: application/json; charset=ISO-8859-1", "{\"state\":\"dnd\",\"text\":\"Zo\xeb \x80\"}", 200, "Zoë €"},
 		{"said to be Latin-1", "POST", status, "Content-Type: application/json; charset=ISO-8859-1", zoe, 200, "Zoë 😀 €"},
 		{"Latin-1 that is not said", "POST", status, "Content-Type: application/json", "{\"state\":\"dnd\",\"text\":\"Zo\xeb\"}", 400, ""},
@@ -264,4 +265,19 @@ func FuzzPlainBody(f *testing.F) {
 			t.Error(fmt.Sprint(refused.status, refused))
 		}
 	})
+}
+
+// Half a character in one row is wrong with that row alone.
+func TestHalfCharacterInARow(t *testing.T) {
+	a := newAPI(t, newFake(t))
+	for path, body := range map[string]string{
+		"/v1/contacts/import": `{"rows":[{"user":"a","contact":"b\ud83d","subscription":"to"},
+			{"user":"a","contact":"c","subscription":"to"}]}`,
+		"/v1/users/a/contacts": `{"contacts":[{"user":"\ude00","subscription":"to"},{"user":"c","subscription":"to"}]}`,
+	} {
+		w := do(a, newRequest("POST", path, body))
+		if got := w.Body.String(); !strings.Contains(got, "half a character") || !strings.Contains(got, `"c"}]}`) {
+			t.Errorf("%s: %d %s", path, w.Code, got)
+		}
+	}
 }
