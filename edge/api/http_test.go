@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"compress/zlib"
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -15,6 +16,7 @@ import (
 	"time"
 	"unicode/utf16"
 
+	"muster/actors/link"
 	"muster/clients/wire"
 )
 
@@ -279,5 +281,26 @@ func TestHalfCharacterInARow(t *testing.T) {
 		if got := w.Body.String(); !strings.Contains(got, "half a character") || !strings.Contains(got, `"c"}]}`) {
 			t.Errorf("%s: %d %s", path, w.Code, got)
 		}
+	}
+}
+
+// heedful is a core that does nothing for a caller who has gone.
+type heedful struct{ Caller }
+
+func (p heedful) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return p.Caller.Call(ctx, up)
+}
+
+// A client may close its half of the connection after the request (RFC 9112, 9.6), for which net/http ends the context.
+func TestHalfClosed(t *testing.T) {
+	a := newAPI(t, newFake(t))
+	a.cfg.Caller = heedful{a.cfg.Caller}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if w := do(a, newRequest("POST", "/v1/users/alice/status", zoe).WithContext(ctx)); w.Code != http.StatusOK {
+		t.Errorf("%d %s", w.Code, w.Body)
 	}
 }

@@ -129,8 +129,9 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if a.operator[route] { // it bounds its time itself
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{})
 	} else {
+		// Who has closed its half of the connection may still read, and an act of several steps is not left half done.
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, requestTimeout)
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 		defer cancel()
 	}
 	a.mux.ServeHTTP(rec, r.WithContext(ctx))
