@@ -1,6 +1,7 @@
 package hooks
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -152,7 +153,7 @@ func (a *Audience) ask(app string, list []wish) (map[string][]string, error) {
 		return nil, err
 	}
 	var answer struct {
-		Contacts map[string][]string `json:"contacts"`
+		Contacts contactLists `json:"contacts"`
 	}
 	id := fmt.Sprintf("aud_%016x", rand.Uint64())
 	if _, err := a.sender.post(ctx, id, body, &answer, maxAnswer); err != nil {
@@ -168,6 +169,39 @@ func (a *Audience) ask(app string, list []wish) (map[string][]string, error) {
 		}
 	}
 	return answer.Contacts, nil
+}
+
+// contactLists are the contacts by user. [] is none, as PHP writes an empty object.
+type contactLists map[string][]string
+
+func (c *contactLists) UnmarshalJSON(text []byte) error {
+	if string(text) == "[]" {
+		text = []byte("{}")
+	}
+	var lists map[string][]userID
+	if err := json.Unmarshal(text, &lists); err != nil || lists == nil {
+		return err
+	}
+	*c = contactLists{}
+	for user, ids := range lists {
+		list := make([]string, len(ids))
+		for i, id := range ids {
+			list[i] = string(id)
+		}
+		(*c)[user] = list
+	}
+	return nil
+}
+
+// userID is a string, or the digits of a whole number.
+type userID string
+
+func (u *userID) UnmarshalJSON(text []byte) error {
+	if len(bytes.Trim(text, "-0123456789")) == 0 {
+		*u = userID(text)
+		return nil
+	}
+	return json.Unmarshal(text, (*string)(u))
 }
 
 // answered adds the answer for one user; the last one ends the question.

@@ -196,3 +196,24 @@ func TestAudienceLimit(t *testing.T) {
 		}
 	})
 }
+
+// Ids that are whole numbers are their digits, as in tokens, and an empty object may be written as PHP writes it.
+func TestAudienceSpellings(t *testing.T) {
+	for answer, want := range map[string]string{
+		`{"42":[7,"bob",9007199254740993]}`: "[7 bob 9007199254740993] true",
+		`[]`:                                "[] true",
+		`{"42":null}`:                       "[] true",
+		`{"42":[1.5]}`:                      "[] false",
+		`[["bob"]]`:                         "[] false",
+		`null`:                              "[] false",
+	} {
+		askIn(t, func(a *Audience, g *graph) {
+			g.answer = func(*http.Request) (*http.Response, error) { return says(200, `{"contacts":`+answer+`}`), nil }
+			told := make(chan string, 1)
+			a.Ask("app", []string{"42"}, func(c map[string][]string, e error) { told <- fmt.Sprint(c["42"], e == nil) })
+			if got := <-told; got != want {
+				t.Errorf("%s: %s, want %s", answer, got, want)
+			}
+		})
+	}
+}
