@@ -20,7 +20,7 @@ import (
 
 const (
 	refreshEvery = 5 * time.Minute  // how long a fetched set is used without asking again
-	refreshGap   = 30 * time.Second // between two fetches of a set that unknown kids ask for
+	refreshGap   = 30 * time.Second // between two fetches of a set that tokens ask for
 	fetchTimeout = 10 * time.Second
 	maxJWKS      = 1 << 20 // bytes of a fetched set
 )
@@ -152,19 +152,27 @@ func (j *jwks) pick(ctx context.Context, alg, kid string) (jwt.VerificationKeySe
 	if err == nil || alg == HS256 {
 		return set, err
 	}
-	select {
-	case j.turn <- struct{}{}:
-	case <-ctx.Done():
+	if !j.refresh(ctx) {
 		return set, unavailable()
 	}
-	// Not ctx: a client that goes away must not spend the fetch of the others.
-	j.fetch(context.WithoutCancel(ctx))
-	<-j.turn
 	keys, all := j.current()
 	if set, err = pick(keys, alg, kid); err != nil && !all {
 		err = unavailable()
 	}
 	return set, err
+}
+
+// refresh lets the sets fetch, after whoever is doing so; false: ctx has ended first.
+func (j *jwks) refresh(ctx context.Context) bool {
+	select {
+	case j.turn <- struct{}{}:
+	case <-ctx.Done():
+		return false
+	}
+	// Not ctx: a client that goes away must not spend the fetch of the others.
+	j.fetch(context.WithoutCancel(ctx))
+	<-j.turn
+	return true
 }
 
 func unavailable() *Error {

@@ -438,3 +438,26 @@ func TestTypesOfTokens(t *testing.T) {
 		}
 	}
 }
+
+// A kid is optional, and some providers give each key the same. Their new key works at once, too.
+func TestJWKSRotationWithoutANewKid(t *testing.T) {
+	first, second := otherES(t), otherES(t)
+	for _, kid := range []string{"", "default"} {
+		synctest.Test(t, func(t *testing.T) {
+			p := &provider{}
+			p.set(t, map[string]Key{kid: first})
+			v := p.verifier(t, t.Context())
+			p.set(t, map[string]Key{kid: second})
+			if _, err := v.Verify(t.Context(), p.token(t, second, kid)); err != nil {
+				t.Fatalf("kid %q: %v", kid, err)
+			}
+			for range 10 {
+				_, err := v.Verify(t.Context(), p.token(t, first, kid))
+				wantReason(t, err, Signature, "token: ")
+			}
+			if n := p.fetched.Load(); n != 2 {
+				t.Errorf("kid %q: fetched %d times, want 2", kid, n)
+			}
+		})
+	}
+}

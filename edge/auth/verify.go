@@ -120,9 +120,11 @@ func (v *Verifier) Verify(ctx context.Context, token string) (Claims, error) {
 	})
 	if v.jwks != nil && refused.wantsKey() {
 		first := refused
-		c, refused = v.parse(token, func(alg, kid string) (jwt.VerificationKeySet, error) {
-			return v.jwks.pick(ctx, alg, kid)
-		})
+		fetched := func(alg, kid string) (jwt.VerificationKeySet, error) { return v.jwks.pick(ctx, alg, kid) }
+		c, refused = v.parse(token, fetched)
+		if refused != nil && refused.Reason == Signature && v.jwks.refresh(ctx) { // a new key need not have a new kid
+			c, refused = v.parse(token, fetched)
+		}
 		if refused != nil && refused.Reason == Algorithm {
 			refused = first // the sets have no key to try: the configured ones say more
 		}
