@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -17,6 +18,12 @@ import (
 
 // opaque is the origin that browsers send for a page from a file, and for sandboxed frames.
 const opaque = "null"
+
+// What regular expressions, variables and quotes leave in a setting, and no page has.
+var (
+	noScheme = regexp.MustCompile(`[^a-z0-9+.*?[\]-]`)
+	noHost   = regexp.MustCompile("^\\^|[$+`“”‘’]|\\.\\.")
+)
 
 // ParseOrigin reads a setting: an origin such as https://app.example, or a host; * and the rest of path.Match allowed within a
 // name. It returns the pattern that matches what browsers send, which is lower case, in ASCII and without default port. What no
@@ -29,6 +36,9 @@ func ParseOrigin(text string) (string, error) {
 	scheme, host, found := strings.Cut(text, "://")
 	if !found {
 		scheme, host = "", text
+	}
+	if noScheme.MatchString(scheme) || noHost.MatchString(host) {
+		return "", errors.New("this is no origin, and * is the pattern for any text; write https://*.app.example")
 	}
 	switch scheme {
 	case "ws":
@@ -53,7 +63,7 @@ func ParseOrigin(text string) (string, error) {
 	if n, err := strconv.ParseUint(port, 10, 16); port != "" && (err != nil || n == 0) && !strings.ContainsAny(port, "*?[") {
 		return "", errors.New("the port is no number from 1 to 65535")
 	}
-	switch {
+	switch port = strings.TrimLeft(port, "0"); {
 	case port == "443" && scheme == "":
 		scheme = "https"
 	case port == "80" && scheme == "":
@@ -132,7 +142,10 @@ func (e *Edge) originAllowed(r *http.Request) bool {
 // loopback tells whether browsers reach a host on their own machine, whatever the network says.
 func loopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
-	return err == nil && ip.IsLoopback() || host == "localhost" || strings.HasSuffix(host, ".localhost")
+	if err == nil {
+		return ip.IsLoopback() || ip.IsUnspecified()
+	}
+	return host == "localhost" || strings.HasSuffix(host, ".localhost")
 }
 
 // Bounds of what strangers can have logged of their origins.

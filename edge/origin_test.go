@@ -24,6 +24,7 @@ func TestOrigins(t *testing.T) {
 		"https://app.example:443/":   "https://app.example",
 		"http://app.example:80":      "http://app.example -https://app.example",
 		"app.example:443":            "https://app.example -http://app.example",
+		"https://app.example:0443":   "https://app.example",
 		"HTTPS://App.Example":        "https://app.example",
 		"wss://app.example":          "https://app.example",
 		"app.example":                "https://app.example http://app.example -https://x.app.example -null",
@@ -61,6 +62,8 @@ func TestOrigins(t *testing.T) {
 	for _, text := range []string{
 		"", "https://", "https://app.example/chat", "https://me@app.example", "https://app.example:port", "https://app.example:70000",
 		"https:/app.example", "https:app.example", ".app.example", "https://[app", "https://app example", "/", "https://app.example#x",
+		`^https://app\.example$`, `app\.example$`, "https://[a-z]+.example", "https://app..example", "$ORIGIN",
+		"origin:https://app.example", "“https://app.example”", "`https://app.example`",
 	} {
 		if p, err := edge.ParseOrigin(text); err == nil {
 			t.Errorf("%q is taken for %q", text, p)
@@ -97,6 +100,7 @@ func TestLoopbackOrigins(t *testing.T) {
 		for page, here := range map[string]bool{
 			"http://localhost:3000": true, "https://localhost": true, "http://LOCALHOST:5173": true, "http://app.localhost:3000": true,
 			"http://127.0.0.1:3000": true, "https://127.8.0.1:8443": true, "http://[::1]:3000": true,
+			"http://0.0.0.0:3000": true, "http://[::]:3000": true, // as python -m http.server prints it
 			"https://app.example": false, "http://localhost.evil.test": false, "http://127.0.0.1.evil.test:3000": false,
 			"http://evil.test/localhost": false, "http://localhost@evil.test": false, "http://192.168.1.7:3000": false, "null": false,
 		} {
