@@ -16,11 +16,9 @@ const steady = 10 * time.Second
 func (c *Client) first(ctx context.Context) (*socket, error) {
 	for n := 0; ; n++ {
 		s, err := c.connect(ctx)
-		if n == 0 && tokenStale(err) && c.renewable() { // the one in Options was old
-			c.mu.Lock()
-			c.token = ""
-			c.mu.Unlock()
+		if c.dropToken(err) && n == 0 && c.renewable() { // the one in Options was old
 			s, err = c.connect(ctx)
+			c.dropToken(err)
 		}
 		if err == nil || !c.o.Wait || ctx.Err() != nil || final(err, c.renewable()) {
 			return s, err
@@ -131,10 +129,8 @@ func (c *Client) endIfFinal(err error, newer bool) bool {
 	if newer && errors.As(err, &closed) && closed.Code == wire.CloseReplaced {
 		return false // by the newer socket of this very client
 	}
+	c.dropToken(err)
 	c.mu.Lock()
-	if tokenStale(err) {
-		c.token = ""
-	}
 	leaving := c.leaving
 	c.mu.Unlock()
 	if leaving {
@@ -173,6 +169,17 @@ func (c *Client) tell(e Connection) {
 }
 
 func (c *Client) renewable() bool { return c.o.TokenFunc != nil }
+
+// dropToken forgets the token if err is its refusal.
+func (c *Client) dropToken(err error) bool {
+	if !tokenStale(err) {
+		return false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.token = ""
+	return true
+}
 
 // credential gives the token for the next connect.
 func (c *Client) credential(ctx context.Context) (string, error) {

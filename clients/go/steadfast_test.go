@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
@@ -54,6 +55,28 @@ func TestRefusedTokenIsReplaced(t *testing.T) {
 			t.Error(c.Err())
 		}
 		c.Close()
+		p.end()
+	})
+}
+
+// So it is for a Dial that waits.
+func TestDialWaitsForABetterToken(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		o, asked := srv.options(), 0
+		o.Wait, o.Token = true, ""
+		o.TokenFunc = func(context.Context) (string, error) { asked++; return fmt.Sprint("t", asked), nil }
+		dialed := make(chan *Client)
+		go func() { c, _ := Dial(t.Context(), "ws://muster.test", o); dialed <- c }()
+		for range 4 {
+			p := srv.socket()
+			p.send(`{"id":%d,"error":{"code":101,"name":"UNAUTHORIZED"}}`, p.read().Id)
+			p.end()
+		}
+		p, connect := srv.next(`,"done":true`)
+		if connect.Token != "t5" {
+			t.Errorf("the fifth try has the token %s", connect.Token)
+		}
+		(<-dialed).Close()
 		p.end()
 	})
 }
