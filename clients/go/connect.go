@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/clients/wire"
@@ -204,7 +205,8 @@ func chunk(ids []string) []string {
 	const most = wire.MaxFrame - roomBytes - 12<<10 // a token has up to 8 KiB
 	bytes := 0
 	for i, id := range ids {
-		if bytes += len(id) + 3; i == wire.MaxWatch || bytes > most {
+		bytes += len(id) + strings.Count(id, `"`) + strings.Count(id, `\`) + 3
+		if i == wire.MaxWatch || bytes > most {
 			return ids[:i]
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -215,5 +216,13 @@ func TestSleepAndAnotherNetwork(t *testing.T) {
 			c.Close()
 			p2.end()
 		})
+	}
+}
+
+// Ids may hold what JSON escapes, as DOMAIN\user does: a frame takes fewer of them.
+func TestIdsWithEscapesFitTheirFrames(t *testing.T) {
+	ids := slices.Repeat([]string{strings.Repeat(`\"`, 30)}, wire.MaxWatch)
+	if n := len(watchRemove(chunk(ids)).AppendJSON(nil)); n > wire.MaxFrame-roomBytes-maxToken {
+		t.Errorf("%d bytes", n)
 	}
 }
