@@ -175,10 +175,13 @@ func (c *Client) SetAudience(ctx context.Context, a Audience) error {
 }
 
 // Typing tells a user, or a room, that this user composes something (kind text, audio or
-// video; "" is text) or has stopped. It is sent if the connection is up, and never again.
+// video; "" is text) or has stopped. It is sent if the connection is up and the rate has room, and never again.
 func (c *Client) Typing(t Typing) {
 	if !t.Stop {
 		c.input()
+	}
+	if !c.pace.spare() {
+		return
 	}
 	c.send(&wire.Command{Method: &wire.Command_Typing{Typing: &wire.Typing{
 		User: t.User, Room: t.Room, Kind: t.Kind, Stop: t.Stop,

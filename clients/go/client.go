@@ -246,7 +246,7 @@ func (c *Client) offer(frame []byte) bool {
 	c.mu.Lock()
 	s := c.socket
 	c.mu.Unlock()
-	if s == nil {
+	if s == nil || len(frame) > wire.MaxFrame {
 		return false
 	}
 	select {

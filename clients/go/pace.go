@@ -19,6 +19,7 @@ type pace struct {
 	each   time.Duration // from one command to the next; 0: as they come
 	next   time.Time     // not before
 	slowed time.Time     // until then refusals are of commands that went before
+	spared time.Time     // when as many that cannot wait may go at once again
 }
 
 const (
@@ -58,6 +59,18 @@ func (p *pace) enterNow() bool {
 	default:
 		return false
 	}
+}
+
+// spare reports that there is room for a command that neither waits nor is answered, at the usual rate of servers.
+func (p *pace) spare() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	ahead := max(time.Until(p.spared), 0)
+	if ahead >= maxUnderWay*slowly {
+		return false
+	}
+	p.spared = time.Now().Add(ahead + slowly)
+	return true
 }
 
 // turn gives a command its time, as the wait until then.

@@ -226,3 +226,26 @@ func TestIdsWithEscapesFitTheirFrames(t *testing.T) {
 		t.Errorf("%d bytes", n)
 	}
 }
+
+// Typing costs no socket, however much of it there is and whatever it says.
+func TestTypingKeepsToTheRate(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), `,"done":true`)
+		for i := range 200 {
+			c.Typing(Typing{User: fmt.Sprint("u", i)})
+			synctest.Wait()
+		}
+		sent := len(p.in)
+		if sent == 0 || sent > 50 {
+			t.Errorf("%d at once", sent)
+		}
+		<-time.After(time.Second) // in virtual time
+		c.Typing(Typing{User: strings.Repeat("x", 70<<10)})
+		c.Typing(Typing{User: "ann"})
+		if synctest.Wait(); len(p.in) != sent+1 || !c.Connected() {
+			t.Errorf("%d more, connected: %v", len(p.in)-sent, c.Connected())
+		}
+		c.Close()
+		p.end()
+	})
+}
