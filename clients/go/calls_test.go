@@ -123,6 +123,7 @@ func TestActivityIsSentSeldom(t *testing.T) {
 		c, p, _ := srv.dial(srv.options(), `,"done":true`)
 		for range 24 {
 			c.Activity()
+			p.push("") // the server lives
 			<-time.After(time.Second)
 		}
 		for range 3 {

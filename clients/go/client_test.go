@@ -264,10 +264,14 @@ func TestLiveness(t *testing.T) {
 				t.Fatal("not an answer to the ping:", cmd)
 			}
 		}
-		synctest.Wait()
+		asked := p.read() // a ping is missing
+		if d := time.Since(begin); asked.GetPing() == nil || d != 121*time.Second {
+			t.Errorf("after %v: %v", d, asked)
+		}
+		p.send(`{"id":%d,"ping":{}}`, asked.Id)
 		p2, _ := srv.next(`,"resumed":true,"done":true`) // the server has fallen silent
-		if d := time.Since(begin); d < 130*time.Second || d > 131*time.Second {
-			t.Errorf("gave up after %v, want 100 s and 30 s", d)
+		if d := time.Since(begin); d < 144*time.Second || d > 145*time.Second {
+			t.Errorf("gave up after %v, want 121 s, 21 s and 2 s", d)
 		}
 		p.end()
 		c.Close()

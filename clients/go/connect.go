@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -118,7 +119,7 @@ func (c *Client) idle() time.Duration {
 // adopt makes s the client's socket; s's reading goroutine calls it before anything that
 // follows connect's answer is looked at.
 func (c *Client) adopt(s *socket, d *declaration, answer *wire.ConnectReply) {
-	s.believe(millis(answer.GetPingMs()) + pongSlack)
+	s.believe(cmp.Or(millis(answer.GetPingMs()), usualPing)+pingSlack, true)
 	if !answer.GetResumed() {
 		c.claimsLost()
 	}

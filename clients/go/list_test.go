@@ -157,7 +157,10 @@ func TestConversationListWithoutAPush(t *testing.T) {
 		p.push(`"conversations":[%s]`, stands("team:a", 8, 8, 0, ""))
 		p.answerRead("team:a", 0, stands("team:a", 9, 8, 1, ""))
 		wantText(t, "the list", rows(l.All()), "a 9/8/1")
-		time.Sleep(time.Minute)
+		for range 3 {
+			time.Sleep(20 * time.Second)
+			p.push("") // the server lives
+		}
 		if len(p.in) > 0 {
 			t.Error("asks again:", p.read())
 		}

@@ -16,10 +16,16 @@ import (
 	"muster/clients/wire"
 )
 
-// pongSlack is how much longer than ping_ms a silent server is believed in.
-const pongSlack = 10 * time.Second
+// usualPing is the ping_ms of a server that names none.
+const usualPing = 20 * time.Second
 
-// lastWords is how long to listen for the reason after a write has failed.
+// pingSlack is how much longer than ping_ms a server may be silent until it is asked.
+const pingSlack = time.Second
+
+// writeFor is how long the server has to take a frame.
+const writeFor = 10 * time.Second
+
+// lastWords is how long to listen for the reason after a write has failed, and for a sign of life.
 const lastWords = 2 * time.Second
 
 // socket is one WebSocket: a reading and a writing goroutine, and the calls that wait for
@@ -45,6 +51,8 @@ type socket struct {
 	calls    map[uint64]*call
 	silence  *time.Timer
 	patience time.Duration
+	ask      bool // when that is over; else the socket is dropped
+	asked    bool
 	goodbye  *wire.DisconnectPush
 }
 
@@ -82,7 +90,7 @@ func dial(ctx context.Context, url string, o Options, push func(*socket, *wire.P
 		calls: map[uint64]*call{}, moving: make(chan *wire.ReconnectPush, 1), left: make(chan struct{}), patience: o.Timeout,
 	}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
-	s.silence = time.AfterFunc(s.patience, func() { s.drop(errors.New("muster: the server fell silent")) })
+	s.silence = time.AfterFunc(s.patience, s.silent)
 	var both sync.WaitGroup
 	both.Go(s.read)
 	both.Go(s.write)
@@ -116,11 +124,11 @@ func (s *socket) write() {
 	for {
 		select {
 		case frame := <-s.out:
-			ctx, cancel := context.WithTimeout(s.ctx, pongSlack)
+			ctx, cancel := context.WithTimeout(s.ctx, writeFor)
 			err := s.conn.Write(ctx, websocket.MessageText, frame)
 			cancel()
 			if err != nil {
-				s.believe(lastWords) // the close frame may still be on its way to the reader
+				s.believe(lastWords, false) // the close frame may still be on its way to the reader
 				return
 			}
 		case <-s.ctx.Done():
@@ -137,6 +145,7 @@ func (s *socket) read() {
 			return
 		}
 		s.mu.Lock()
+		s.asked = false
 		s.silence.Reset(s.patience)
 		s.mu.Unlock()
 		lines, err := wire.ReplyLines(frame)
@@ -222,14 +231,29 @@ func (s *socket) why(err error) error {
 	return closed
 }
 
-// believe sets how long the server may be silent from now on.
-func (s *socket) believe(patience time.Duration) {
+// believe sets how long the server may be silent from now on, and whether it is asked then.
+func (s *socket) believe(patience time.Duration, ask bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.patience = patience
+	s.patience, s.ask = patience, ask
 	if s.ctx.Err() == nil {
 		s.silence.Reset(patience)
 	}
+}
+
+// silent asks a server that has said nothing for too long, or gives it up. Any frame is an answer.
+func (s *socket) silent() {
+	s.mu.Lock()
+	ask := s.ask && !s.asked
+	if s.asked = true; ask {
+		s.silence.Reset(lastWords)
+	}
+	s.mu.Unlock()
+	if !ask {
+		s.drop(errors.New("muster: the server fell silent"))
+		return
+	}
+	s.start(s.ctx, &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{}}}, complete)
 }
 
 // post sends a frame without waiting for an answer; false if ctx or the socket ended first.
