@@ -95,3 +95,14 @@ func BenchmarkActive(b *testing.B) {
 		}
 	}
 }
+
+// An input that changes nothing allocates nothing: the output of a step stays on the stack.
+func TestStepAllocatesNothing(t *testing.T) {
+	cfg := DefaultConfig()
+	u, a := NewUser(&cfg, time.Time{}), benchAttach(1)
+	u.Step(noon, a)
+	var in Input = Active{Conn: a.Conn, Session: a.Session, ActiveAt: noon.Add(time.Minute)}
+	if n := testing.AllocsPerRun(100, func() { u.Step(noon, in) }); n != 0 {
+		t.Errorf("%v allocations", n)
+	}
+}

@@ -29,8 +29,10 @@ func answer[M any](of func(*wire.Command) *M, rule func(*User, int64, *M, *Outpu
 }
 
 func (u *User) command(now int64, in *Command, out *Output) Reply {
+	own := *out // what a function value is given lives on the heap, which the output of all other steps must not
 	for _, answers := range commands {
-		if answers(u, now, in, out) {
+		if answers(u, now, in, &own) {
+			*out = own
 			return out.Reply
 		}
 	}
