@@ -96,7 +96,7 @@ type effects struct {
 	client   string           // id of what was published: audited before the reply
 	outcome  *link.Up         // of a transfer
 	said     []*link.RoomSaid // goes before the reply
-	left     []string         // who does not belong to the room any more; "": nobody does
+	narrowed bool             // somebody may not be admitted to the room any more
 }
 
 // crash is what an activation panics with.

@@ -61,6 +61,8 @@ func (s *shardActor) ask(e presence.Edge, a *link.Ask, now time.Time) {
 		s.askSights(answer, a.GetApp(), w.Sights, now)
 	case *link.Ask_Naming:
 		s.askNaming(answer, a.GetApp(), w.Naming)
+	case *link.Ask_Consent:
+		s.askConsent(answer, a.GetApp(), w.Consent, now)
 	case *link.Ask_Events:
 		s.askEvents(e, a.GetCall(), w.Events, now)
 		return

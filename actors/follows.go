@@ -9,60 +9,83 @@ import (
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
-	"muster/actors/presence"
 	"muster/actors/room"
 	"muster/clients/wire"
 )
 
-// follows says which edges have members that follow a room that lasts. It is not kept: edges announce it.
-type follows map[core.Key][]presence.Edge
+// follows are the rooms that last and that members follow. They are not kept: edges announce them.
+type follows map[core.Key]*followed
 
-func (f follows) add(k core.Key, e presence.Edge) {
-	if !slices.Contains(f[k], e) {
-		f[k] = append(f[k], e)
+type followed struct {
+	edges []core.Edge
+	state *chat.Room // as it is stored, while it has no activation; nil: not read yet
+}
+
+func (f follows) add(k core.Key, e core.Edge) {
+	if f[k] == nil {
+		f[k] = &followed{}
+	}
+	r := f[k]
+	if !slices.Contains(r.edges, e) {
+		r.edges = append(r.edges, e)
 	}
 }
 
-func (f follows) remove(k core.Key, e presence.Edge) {
-	if f[k] = slices.DeleteFunc(f[k], func(other presence.Edge) bool { return other == e }); len(f[k]) == 0 {
-		delete(f, k)
+func (f follows) remove(k core.Key, e core.Edge) {
+	if r := f[k]; r != nil {
+		if r.edges = slices.DeleteFunc(r.edges, func(other core.Edge) bool { return other == e }); len(r.edges) == 0 {
+			delete(f, k)
+		}
 	}
 }
 
 // keep drops an edge from all rooms but some.
-func (f follows) keep(e presence.Edge, rooms map[core.Key]bool) {
-	for k, edges := range f {
-		if !rooms[k] && slices.Contains(edges, e) {
+func (f follows) keep(e core.Edge, rooms map[core.Key]bool) {
+	for k := range f {
+		if !rooms[k] {
 			f.remove(k, e)
 		}
 	}
 }
 
-// follow notes that a member follows rooms from an edge, and answers how they stand. Who is no member is told so.
-func (s *shardActor) follow(e presence.Edge, f *link.Follow, now time.Time) {
-	push := &wire.Push{}
+// forgetState is for an actor that gets an activation, which will change it.
+func (f follows) forgetState(of core.Actor) {
+	if r := f[of.Key]; r != nil {
+		r.state = nil
+	}
+}
+
+// follow notes that an edge follows rooms, or does no longer, and answers how they stand for a user. The edge passes on
+// what they say from this answer on, if it says that the user is a member.
+func (s *shardActor) follow(e core.Edge, f *link.Follow) {
+	push, uncommitted := &wire.Push{}, false
 	for _, id := range f.GetRooms() {
-		k := core.Key{App: f.GetApp(), User: id}
-		if !s.holds(k, link.KindRoom) {
+		switch k := (core.Key{App: f.GetApp(), User: id}); {
+		case !s.holds(k, link.KindRoom):
 			s.node.stats.Malformed.Add(1)
-			continue
-		}
-		if f.GetUser() == "" {
+		case f.GetUser() == "":
 			s.follows.remove(k, e)
-			continue
-		}
-		c := s.lastingRoom(k, now).Conversation(f.GetUser(), s.rowsOf(k))
-		if push.Conversations = append(push.Conversations, c); !c.Gone && !f.GetOnce() {
-			s.follows.add(k, e)
+		default:
+			if !f.GetOnce() {
+				s.follows.add(k, e)
+			}
+			rows := s.rowsOf(k)
+			push.Conversations = append(push.Conversations, s.lastingRoom(k).Conversation(f.GetUser(), rows))
+			uncommitted = uncommitted || s.commitQueues[rows.of] != nil
 		}
 	}
 	if f.GetUser() == "" {
 		return
 	}
 	b, _ := proto.Marshal(push)
-	s.out.send(e, &link.Down{Body: &link.Down_Following{Following: &link.Following{
+	answer := &link.Down{Body: &link.Down_Following{Following: &link.Following{
 		Call: f.GetCall(), App: f.GetApp(), User: f.GetUser(), Push: b,
-	}}})
+	}}}
+	if uncommitted {
+		s.reads = append(s.reads, heldRead{s.seq, e, answer})
+		return
+	}
+	s.out.send(e, answer)
 }
 
 func (s *shardActor) rowsOf(room core.Key) ownRows {
@@ -70,49 +93,65 @@ func (s *shardActor) rowsOf(room core.Key) ownRows {
 }
 
 // lastingRoom is a room to be looked at: its activation's if it has one. Being followed makes none.
-func (s *shardActor) lastingRoom(k core.Key, now time.Time) *chat.Room {
+func (s *shardActor) lastingRoom(k core.Key) *chat.Room {
 	rows := s.rowsOf(k)
 	if a := s.own[rows.of]; a != nil {
 		return a.own.Actor.(*chat.Room)
 	}
-	return chat.Restore(k.User, rows, s.generation)
+	f := s.follows[k]
+	if f == nil {
+		f = &followed{}
+	}
+	if f.state == nil {
+		f.state = chat.Restore(k.User, rows, s.generation)
+	}
+	return f.state
 }
 
 // admits reports that a user may be in a room, or see who is. Only rooms that last are not open to all.
-func (s *shardActor) admits(k core.Key, user string, in room.Input, now time.Time) bool {
-	switch in.(type) {
-	case room.Enter, room.List:
-	default:
-		return true
+func (s *shardActor) admits(k core.Key, user string, now time.Time) bool {
+	return user == "" || !wire.ValidRoom(k.User) || s.lastingRoom(k).Admits(now, user, s.rowsOf(k))
+}
+
+// checkPlaces returns those places in a room that hold, of which an edge says that it has them, and tells it.
+func (s *shardActor) checkPlaces(e core.Edge, k core.Key, places []room.Enter, now time.Time) (held []room.Enter) {
+	if !wire.ValidRoom(k.User) {
+		return places
 	}
-	return user == "" || !wire.ValidRoom(k.User) || s.lastingRoom(k, now).Admits(user, s.rowsOf(k))
+	m := &link.Admission{App: k.App, Room: k.User}
+	for _, p := range places {
+		if s.admits(k, p.User, now) {
+			held, m.Admitted = append(held, p), append(m.Admitted, p.User)
+		} else {
+			m.Expelled = append(m.Expelled, p.User)
+		}
+	}
+	s.out.send(e, &link.Down{Body: &link.Down_Admission{Admission: m}})
+	return held
 }
 
-// expel has an edge end the places that a user, or with "" everybody, has in a room there: what edges hold and announce are claims.
-func (s *shardActor) expel(e presence.Edge, k core.Key, user string) {
-	push, _ := proto.Marshal(&wire.Push{Conversations: []*wire.Conversation{{Room: k.User, Gone: true}}})
-	s.out.send(e, &link.Down{Body: &link.Down_Following{Following: &link.Following{App: k.App, User: user, Push: push}}})
-}
-
-// expelAll ends the places of users on all edges: those who only are there are not told what is said.
-func (s *shardActor) expelAll(k core.Key, users []string) {
-	if s.rooms[k] == nil || len(users) == 0 {
+// expel has all edges end the places of those whom a room does not admit any more.
+func (s *shardActor) expel(k core.Key) {
+	here, now := s.rooms[k], s.now()
+	if here == nil {
 		return
 	}
-	r := s.lastingRoom(k, s.now())
-	for _, user := range users {
-		if r.Admits(user, s.rowsOf(k)) {
-			continue // it was added again meanwhile
-		}
-		for _, e := range s.node.edges() {
-			s.expel(e, k, user)
-		}
+	out := slices.DeleteFunc(here.room.Users(), func(user string) bool { return s.admits(k, user, now) })
+	if len(out) == 0 {
+		return
+	}
+	m := &link.Admission{App: k.App, Room: k.User, Expelled: out}
+	for _, e := range s.node.edges() {
+		s.out.send(e, &link.Down{Body: &link.Down_Admission{Admission: m}})
 	}
 }
 
 // say passes on what an actor has to say: a room to those who are in it or follow it, a list to its user.
 func (s *shardActor) say(k core.Key, m *link.RoomSaid) {
-	edges := s.follows[k]
+	var edges []core.Edge
+	if f := s.follows[k]; f != nil {
+		edges = f.edges
+	}
 	if m.Room == "" {
 		edges = s.core.Edges(k)
 	} else if here := s.rooms[k]; here != nil {

@@ -14,12 +14,10 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/actorstest"
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/clients/wire"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -257,12 +255,8 @@ func (e *testEdge) take(p *port, d *link.Down) {
 			return
 		}
 		e.told = append(e.told, fmt.Sprintf("close %s/%d %d", b.Close.User, b.Close.Conn, b.Close.Code))
-	case *link.Down_Following:
-		push := &wire.Push{}
-		_ = proto.Unmarshal(b.Following.Push, push)
-		for _, c := range push.Conversations {
-			e.told = append(e.told, fmt.Sprintf("%s in %s: gone %v", b.Following.User, c.Room, c.Gone))
-		}
+	case *link.Down_Admission:
+		e.told = append(e.told, fmt.Sprintf("%s expels %v", b.Admission.Room, b.Admission.Expelled))
 	case *link.Down_Again:
 		if b.Again.User == "" {
 			e.announce(p, d.Shard, d.Term, "")

@@ -47,7 +47,7 @@ func attach(e presence.Edge, a *link.Attach) presence.Attach {
 		Conn: conn(e, a.GetConn()), Session: a.GetSession(), Resume: a.GetResume(), Device: a.GetDevice(),
 		Class: enum[presence.Class](a.GetClass()), Attempt: a.GetAttempt(), Away: a.GetAway(), Inactive: a.GetInactive(),
 		ActiveAt: unixMs(a.GetActiveAt()), Grace: ms(a.GetGraceMs()), IssuedAt: a.GetIat(), JTI: a.GetJti(), Client: a.GetClient(),
-		Idle: ms(a.GetAwayAfterMs()),
+		Idle: ms(a.GetAwayAfterMs()), Guest: ms(a.GetGuestMs()),
 	}
 	if p := a.GetOutbox(); p != nil {
 		in.Outbox = &presence.Position{Epoch: p.GetEpoch(), Offset: p.GetOffset()}

@@ -140,7 +140,7 @@ func TestPlacesAreChecked(t *testing.T) {
 		if here := e.answer(list).GetRoom().GetOccupants(); len(here) != 1 || here[0].User != "bob" {
 			t.Errorf("in the room: %v", here)
 		}
-		if e.mu.Lock(); !slices.Contains(e.told, "zoe in team:a: gone true") {
+		if e.mu.Lock(); !slices.Contains(e.told, "team:a expels [zoe]") {
 			t.Errorf("the edge was told %q", e.told)
 		}
 		e.mu.Unlock()

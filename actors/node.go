@@ -17,6 +17,7 @@ import (
 	"muster/actors/presence"
 	"muster/actors/room"
 	"muster/actors/row"
+	"muster/clients/wire"
 )
 
 // Config configures a Node. The zero value of a field means its default.
@@ -26,6 +27,8 @@ type Config struct {
 	Room     room.Config
 	Logger   *slog.Logger // default: discards
 
+	// RoomDefaults are the settings that rooms which last are made with, by their kind.
+	RoomDefaults map[string]*wire.RoomSettings
 	// Clock tells the time. It may be corrected, but does not show what is wrong for a moment. Default: time.Now.
 	Clock func() time.Time
 	// Store keeps what is durable, and opens and closes the shards; required.

@@ -62,7 +62,9 @@ func (s *shardActor) sendEffects(a *activation, r *stepResult) {
 	for _, m := range e.said {
 		s.say(a.key, m)
 	}
-	s.expelAll(a.key, e.left)
+	if e.narrowed {
+		s.expel(a.key)
+	}
 	if r.reply != nil {
 		s.out.send(r.to, r.reply)
 	}

@@ -2,6 +2,7 @@ package actors
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -70,6 +71,8 @@ func (s *shardActor) toOwn(m *link.Up, act *link.Act, now time.Time) {
 		s.refuseAct(m, core.Busy, "parked after repeated faults")
 		return
 	}
+	kind, _, _ := strings.Cut(act.GetRoom(), ":")
+	in.Defaults = s.node.cfg.RoomDefaults[kind]
 	a.PostUserMessage(&ownInput{in, m})
 }
 
@@ -102,6 +105,7 @@ func toldInput(t *link.Transfer) *chat.Input {
 // ownCommand is what a client, or the application, asks of such an actor.
 func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 	in = chat.Input{User: act.GetUser(), Backend: act.GetSession() == "", Wire: &wire.Command{}}
+	in.Unwilling, in.Friends, in.Pages = act.GetUnwilling(), act.GetFriends(), int(act.GetPages())
 	if proto.Unmarshal(act.GetCommand(), in.Wire) != nil {
 		return in, false
 	}
@@ -121,9 +125,11 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 // changes reports that a command may write rows for which somebody waits.
 func changes(c *wire.Command) bool {
 	switch c.Method.(type) {
-	case *wire.Command_History, *wire.Command_RoomGet, *wire.Command_RoomMembers, *wire.Command_Conversations, *wire.Command_Read,
+	case *wire.Command_History, *wire.Command_RoomGet, *wire.Command_RoomMembers, *wire.Command_Conversations,
 		*wire.Command_Cast:
 		return false
+	case *wire.Command_Read:
+		return c.GetRead().Offset != 0
 	}
 	return true
 }
@@ -156,6 +162,7 @@ func (s *shardActor) ownFor(of core.Actor, now time.Time) *activation {
 	core := ownKinds[of.Kind].restore(of.User, ownRows{s, of}, s.generation)
 	a = &activation{key: of.Key, own: &ownActor{core, of.Kind}, commitQueue: s.commitQueues[of]}
 	s.own[of] = a
+	s.follows.forgetState(of)
 	s.start(a)
 	s.node.stats.Own.Add(1)
 	return a
@@ -165,7 +172,7 @@ func (s *shardActor) ownFor(of core.Actor, now time.Time) *activation {
 func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 	s := a.out.actor
 	if told := m.in.Told; told.GetOther() != "" {
-		m.in.Blocks = s.blocks(a.key, told.Other)
+		m.in.Blocks = s.lookAt(a.key, now).Blocks(told.Other)
 	}
 	out := a.own.Step(now, &m.in, ownRows{s, a.name()})
 	owed := len(s.transfers.order)
@@ -188,7 +195,7 @@ func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 	}
 	result.effects = s.ownEffects(a, m, &out)
 	a.emit(ctx, result)
-	if m.in.Told != nil {
+	if m.in.Wire == nil {
 		s.resume(a)
 	}
 }
@@ -204,6 +211,7 @@ func (s *shardActor) resume(a *activation) {
 	list := s.waiting[a.name()]
 	delete(s.waiting, a.name())
 	for _, w := range list {
+		w.in.Waited = true
 		a.PostUserMessage(w.ownInput)
 	}
 }
@@ -223,7 +231,7 @@ func (s *shardActor) endWaiting(now time.Time) {
 
 // ownEffects is what a step did besides; nil if nothing.
 func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *effects {
-	e := &effects{}
+	e := &effects{narrowed: out.Narrowed}
 	if out.Alone != nil { // first: it may say more than the others are told
 		user := m.in.User
 		if a.own.kind == chat.ListKind {
@@ -231,18 +239,13 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 		}
 		e.said = append(e.said, said(a, user, out.Alone))
 	}
-	for _, m := range out.Said {
-		for _, c := range m.Members {
-			if c.Role == "" {
-				e.left = append(e.left, c.User)
-			}
-		}
-		if m.Ended {
-			e.left = append(e.left, "")
-		}
-	}
-	if len(out.Said) > 0 {
+	if out.Withheld {
+		e.said = append(e.said, &link.RoomSaid{App: a.key.App, Room: a.key.User, Withheld: true})
+	} else if len(out.Said) > 0 {
 		e.said = append(e.said, said(a, "", &wire.Push{Messages: out.Said}))
+	}
+	if out.Read != nil {
+		e.said = append(e.said, said(a, m.in.User, &wire.Push{Conversations: []*wire.Conversation{out.Read}}))
 	}
 	if out.Cast != nil {
 		e.said = append(e.said, said(a, "", &wire.Push{Cast: []*wire.CastPush{out.Cast}}))
@@ -253,7 +256,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 	if t := m.up.GetTransfer(); t != nil && !out.Again {
 		e.outcome = outcome(t, link.Code(out.Reply.Code))
 	}
-	if len(e.said) == 0 && e.outcome == nil {
+	if len(e.said) == 0 && e.outcome == nil && !e.narrowed {
 		return nil
 	}
 	return e
@@ -262,8 +265,8 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 func said(a *activation, user string, p *wire.Push) *link.RoomSaid {
 	push, _ := proto.Marshal(p) // its texts came as UTF-8
 	m := &link.RoomSaid{App: a.key.App, User: user, Push: push}
-	if a.own.kind == chat.RoomKind {
-		m.Room = a.key.User
+	if r, ok := a.own.Actor.(*chat.Room); ok {
+		m.Room, m.Large = a.key.User, r.Large()
 	}
 	return m
 }
@@ -282,10 +285,6 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 		writes = append(writes, row.Expiry(out.Due, a.name()))
 	}
 	if len(writes) == 0 {
-		return 0, nil
-	}
-	if len(out.Puts) > 0 && out.Puts[0].Lazy {
-		s.keepLater(writes)
 		return 0, nil
 	}
 	p, u := &proposal{byCommand: true}, &userRecords{queue: s.queueOf(a)}
@@ -312,47 +311,4 @@ func (s *shardActor) letGo(a *activation, now time.Time) {
 		return
 	}
 	s.due.set(a, now.Add(time.Second).UnixNano())
-}
-
-// ownRows are the rows of an actor, as a core is shown them.
-type ownRows struct {
-	s  *shardActor
-	of core.Actor
-}
-
-// Get implements core.Rows.
-func (r ownRows) Get(at core.Row, into proto.Message) bool {
-	v, ok, err := r.s.get(row.OwnKey(r.of, at))
-	if err == nil && ok {
-		err = row.DecodeOwn(v, into)
-	}
-	r.s.must(err)
-	return ok
-}
-
-// Each implements core.Rows. Rows whose change is under way are shown as they will be, as by Get: numbered ones are added behind those that
-// are committed.
-func (r ownRows) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) bool) {
-	span, next, more := row.OwnRange(r.of, from, to), from, true
-	show := func(at core.Row, v []byte) {
-		more = visit(at, func(into proto.Message) { r.s.must(row.DecodeOwn(v, into)) })
-	}
-	r.s.must(r.s.node.store.Scan(r.s.shard, span.From, span.To, func(key, v []byte) bool {
-		at := row.ParseOwn(r.of, key)
-		next.Offset = at.Offset + 1
-		if coming, ok := r.s.uncommittedRows[string(key)]; ok {
-			v = coming.value
-		}
-		if v != nil {
-			show(at, v)
-		}
-		return more
-	}))
-	for ; more && from.Offset > 0 && next.Offset <= to.Offset; next.Offset++ {
-		coming, ok := r.s.uncommittedRows[string(row.OwnKey(r.of, next))]
-		if !ok {
-			return
-		}
-		show(next, coming.value)
-	}
 }

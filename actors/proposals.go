@@ -59,12 +59,12 @@ type proposals struct {
 	commitQueues    map[core.Actor]*commitQueue
 	lazy            []*commitQueue // those with lazy records, in order
 	uncommittedRows map[string]uncommittedRow
-	bytes           int64    // of commands in flight
-	full            bool     // the store has no room
-	obsolete        []Write  // rows that are no longer needed, and others that nobody waits for, for the next flush
-	later           []string // keys of those others
-	durable         uint64   // proposals up to it are committed
-	index           uint64   // of the last commit in the log
+	bytes           int64      // of commands in flight
+	full            bool       // the store has no room
+	obsolete        []Write    // rows that are no longer needed, and others that nobody waits for, for the next flush
+	reads           []heldRead // in the order of their proposals
+	durable         uint64     // proposals up to it are committed
+	index           uint64     // of the last commit in the log
 }
 
 const (
@@ -187,16 +187,6 @@ func (s *shardActor) addAllLazy(p *proposal, now time.Time) {
 		s.lazy = nil
 	}
 	p.writes, p.obsolete, s.obsolete = append(p.writes, s.obsolete...), s.obsolete, nil
-	p.uncommitted, s.later = append(p.uncommitted, s.later...), nil
-}
-
-// keepLater writes rows with the next proposal. Until then they can be read.
-func (s *shardActor) keepLater(writes []Write) {
-	s.obsolete = append(s.obsolete, writes...)
-	for _, w := range writes {
-		s.uncommittedRows[string(w.Key)] = uncommittedRow{s.seq + 1, w.Value}
-		s.later = append(s.later, string(w.Key))
-	}
 }
 
 // flush proposes all lazy records. While there is no room it asks whether there is again.
@@ -378,12 +368,16 @@ func (s *shardActor) committed(m commit, now time.Time) {
 		}
 		send, s.events = append(send, p.transfers...), max(s.events, p.events)
 	}
-	s.durable, s.index = m.seq, m.index
+	s.index = m.index
 	news := s.events > events
 	s.submit()
-	for _, q := range users {
-		s.release(q, now)
+	for len(s.reads) > 0 && s.reads[0].seq <= m.seq {
+		r := s.reads[0]
+		s.reads[0], s.reads = heldRead{}, s.reads[1:]
+		s.releaseThrough(r.seq, users, now)
+		s.out.send(r.to, r.answer)
 	}
+	s.releaseThrough(m.seq, users, now)
 	for _, t := range send {
 		s.transmit(t, now)
 	}
@@ -393,6 +387,22 @@ func (s *shardActor) committed(m commit, now time.Time) {
 	s.answerLongPolls(now, true)
 	if f := s.node.cfg.OnEvents; f != nil {
 		f(s.shard)
+	}
+}
+
+// heldRead is an answer that was read from what several actors have proposed up to seq. It leaves after all that they
+// have said until then, and before all that they say later.
+type heldRead struct {
+	seq    uint64
+	to     core.Edge
+	answer *link.Down
+}
+
+// releaseThrough lets out what has waited for proposals up to one.
+func (s *shardActor) releaseThrough(seq uint64, queues []*commitQueue, now time.Time) {
+	s.durable = seq
+	for _, q := range queues {
+		s.release(q, now)
 	}
 }
 

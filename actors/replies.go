@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"strings"
 	"time"
 
 	"muster/actors/chat"
@@ -42,7 +43,11 @@ func (s *shardActor) giveOutcome(t *transfer, limit bool, now time.Time) {
 	a := t.held
 	if limit && t.stored.From.Kind != "" {
 		s.tellOwn(t.stored.From, &chat.Input{Refused: &chat.Tell{To: t.stored.To, What: toldOf(t.stored.Told)}}, nil, now)
-		limit = false
+		if limit = false; a != nil {
+			r := a.reply.GetActed()
+			r.Code, r.Refused = link.Code_LIMIT, append(r.Refused, t.stored.To.User)
+			r.Message = "conversations of " + strings.Join(r.Refused, ", ") + "; all else is done"
+		}
 	}
 	if limit && a != nil && a.up.GetAct().GetRelations().GetEach() {
 		r := a.reply.GetActed()

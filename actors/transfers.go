@@ -3,6 +3,7 @@ package actors
 import (
 	"time"
 
+	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -21,8 +22,14 @@ type transfers struct {
 	heard  map[uint32]row.Floor // as last heard, where that is higher
 }
 
-// pair is what the order of transfers is kept for.
-type pair struct{ from, to core.Actor }
+// pair names a line of transfers, whose order is kept.
+type pair struct {
+	from, to core.Actor
+	lane     uint64 // instead of to, of a room
+}
+
+// lanes is how many transfers are on their way from one room to one shard, so that a large room stops nobody.
+const lanes = 32
 
 // transfer is one whose outcome is not known.
 type transfer struct {
@@ -43,7 +50,12 @@ func newTransfers() transfers {
 	return transfers{open: map[uint64]*transfer{}, lines: map[pair][]*transfer{}, floors: map[uint32]row.Floor{}, heard: map[uint32]row.Floor{}}
 }
 
-func (t *transfer) pair() pair { return pair{t.stored.From, t.stored.To} }
+func (t *transfer) pair() pair {
+	if t.stored.From.Kind == chat.RoomKind {
+		return pair{from: t.stored.From, lane: uint64(t.shard)*lanes + digest(t.stored.To.User)%lanes}
+	}
+	return pair{from: t.stored.From, to: t.stored.To}
+}
 
 func (s *shardActor) newTransfer(seq uint64, stored row.StoredTransfer) *transfer {
 	return &transfer{seq: seq, shard: homeShard(stored.To), stored: stored}

@@ -7,20 +7,47 @@ import (
 
 	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/clients/wire"
 )
 
 // What a user's relations and its erasure mean for the rooms that it belongs to.
 
-// blocks reports that a user has blocked another.
-func (s *shardActor) blocks(k core.Key, other string) bool {
+// lookAt is a user as it is now, with or without an activation. It must not be stepped.
+func (s *shardActor) lookAt(k core.Key, now time.Time) *presence.User {
 	if a := s.users[k]; a != nil {
-		return a.user.Blocks(other)
+		return a.user
 	}
 	records, _, err := s.load(k)
 	s.must(err)
-	return s.restored(records).Blocks(other)
+	u := s.restored(records)
+	if graph := s.graphOf(k); graph != nil {
+		u.Step(now, *graph)
+	}
+	return u
+}
+
+// askConsent answers who is not to be made a member of a room by somebody.
+func (s *shardActor) askConsent(answer *link.Answer, app string, c *link.Consent, now time.Time) {
+	for _, user := range s.ours(app, c.GetUsers()) {
+		k := core.Key{App: app, User: user}
+		u := s.lookAt(k, now)
+		lets, byContact := u.LetsAdd(c.By)
+		if user == c.By {
+			if lets, byContact = true, c.Friends; c.Friends {
+				answer.Friends = u.Friends()
+			}
+		}
+		if byContact && s.node.cfg.Graph != nil && s.graphOf(k) == nil {
+			s.wantGraph(k, now)
+			answer.Code, answer.Message = link.Code_BUSY, "the application is being asked for contacts"
+		}
+		if !lets || chat.Full(ownRows{s, listOf(k)}) {
+			answer.Unwilling = append(answer.Unwilling, user)
+		}
+	}
 }
 
 func listOf(k core.Key) core.Actor { return core.Actor{Kind: chat.ListKind, Key: k} }

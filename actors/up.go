@@ -50,7 +50,7 @@ func (s *shardActor) handleUp(m *link.Up, now time.Time) {
 	case *link.Up_Room:
 		s.toRoom(m, b.Room, now)
 	case *link.Up_Follow:
-		s.follow(e, b.Follow, now)
+		s.follow(e, b.Follow)
 	case *link.Up_Ask:
 		s.ask(e, b.Ask, now)
 	case *link.Up_Ack:
@@ -159,10 +159,11 @@ func (s *shardActor) toRoom(m *link.Up, c *link.RoomCommand, now time.Time) {
 		refuse(link.Code_BAD_REQUEST, "no such command or room in this shard")
 		return
 	}
-	if !s.admits(k, c.GetUser(), in, now) {
-		if c.GetCall() == 0 {
-			s.expel(sender(m), k, c.GetUser())
+	if again, ok := in.(room.Enter); ok && c.GetCall() == 0 {
+		if s.checkPlaces(sender(m), k, []room.Enter{again}, now) == nil {
+			return
 		}
+	} else if (ok || c.GetList()) && !s.admits(k, c.GetUser(), now) {
 		refuse(link.Code_NOT_FOUND, "there is no room "+k.User)
 		return
 	}
@@ -271,20 +272,15 @@ func (s *shardActor) announceRooms(e presence.Edge, a *link.Announce, now time.T
 	}
 	for _, c := range a.GetRooms() {
 		k := presence.Key{App: c.GetApp(), User: c.GetRoom()}
-		if c.GetEnter() == nil || !s.holds(k, link.KindRoom) {
-			continue
-		}
-		if in := enter(e, c, c.GetEnter()); s.admits(k, in.User, in, now) {
-			all.places[k] = append(all.places[k], in)
-		} else {
-			s.expel(e, k, in.User)
+		if c.GetEnter() != nil && s.holds(k, link.KindRoom) {
+			all.places[k] = append(all.places[k], enter(e, c, c.GetEnter()))
 		}
 	}
 	for _, f := range a.GetFollows() {
 		for _, id := range f.GetRooms() {
 			all.follow[core.Key{App: f.GetApp(), User: id}] = true
 		}
-		s.follow(e, f, now)
+		s.follow(e, f)
 	}
 	if !a.GetDone() {
 		return
@@ -298,7 +294,7 @@ func (s *shardActor) announceRooms(e presence.Edge, a *link.Announce, now time.T
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(all.places), compareKeys) {
 		if r := s.roomFor(k, now); r != nil {
-			s.enqueue(r, &roomInput{in: room.Announce{Edge: e, Places: all.places[k]}})
+			s.enqueue(r, &roomInput{in: room.Announce{Edge: e, Places: s.checkPlaces(e, k, all.places[k], now)}})
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/clients/wire"
 )
 
 // linked announces a shard to the core that leads it and opens it: nothing else for (shard, term) goes before.
@@ -194,8 +195,10 @@ func (a *announcement) watched() {
 func (a *announcement) follows() {
 	of := map[presence.Key]*link.Follow{} // by user
 	for key, f := range a.h.shards[a.n].followed {
-		f.announced = f.head
-		for _, s := range f.sockets {
+		a.h.say(key)
+		for i := range f.followers {
+			f.followers[i].admitted = false
+			s := f.followers[i].s
 			m := of[s.user.key]
 			if m == nil {
 				m = &link.Follow{App: key.App, User: s.user.key.User}
@@ -215,6 +218,7 @@ func (a *announcement) follows() {
 func (a *announcement) rooms() {
 	for key, r := range a.h.shards[a.n].rooms {
 		for i := range r.seats {
+			r.seats[i].unchecked = wire.ValidRoom(key.User)
 			c := r.seats[i].command(key.App, key.User, 0)
 			m := a.room(128 + len(c.App) + len(c.Room) + len(c.User) + len(c.Session) + len(r.seats[i].info))
 			m.Rooms = append(m.Rooms, c)

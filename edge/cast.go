@@ -19,7 +19,7 @@ func (h *hub) cast(n uint32, key presence.Key, m *wire.CastPush) {
 	for _, seat := range r.seats {
 		s := h.edge.sockets.byConn(seat.conn)
 		switch {
-		case s == nil || s.phase() != live || !seat.subscribe:
+		case s == nil || s.phase() != live || !seat.hears():
 		case m.To != "" && m.To != seat.user || m.To == "" && m.From == seat.user:
 		case s.out.busy() || len(h.late[s]) > 0:
 			h.castLater(s, m)

@@ -2,6 +2,7 @@ package edge
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"muster/actors/link"
@@ -34,7 +35,7 @@ func (s *socket) dispatch(c *wire.Command) {
 		s.refuse(c.Id, wire.CodePermissionDenied, "the token does not allow "+line.Name, 0)
 		return
 	}
-	if bad := line.Check(s.caller(), c); bad != nil {
+	if bad := cmp.Or(line.Check(s.caller(), c), s.confined().Check(s.caller(), c)); bad != nil {
 		s.refuse(c.Id, bad.Code, bad.Message, bad.Retry)
 		return
 	}
@@ -93,6 +94,11 @@ func (s *socket) commandRefresh(c *wire.Command) bool {
 		s.refuse(c.Id, wire.CodePermissionDenied, "the token is for another user", 0)
 	case claims.Device != "" && !wire.OfDevice(s.session.device, claims.Device):
 		s.refuse(c.Id, wire.CodePermissionDenied, "the token is for another device", 0)
+	case (claims.Only == nil) != (s.only == nil) || !slices.Equal(claims.Only, s.confined()):
+		s.refuse(c.Id, wire.CodeTokenExpired, "the token is confined to other rooms: connect with it", 0)
+		s.close(closeTokenExpired) // what the session has entered and watches was allowed by the one before
+	case claims.Guest != 0 && !s.edge.cfg.AnyUser():
+		s.refuse(c.Id, wire.CodeNotReady, request.NotUpgraded("token: guest_ms").Message, request.Upgrading)
 	default:
 		s.allow(&claims)
 		s.home().tell(&renewed{s: s, id: c.Id, claims: &claims, exp: expiry(&claims)})
@@ -110,7 +116,7 @@ func (h *hub) command(s *socket, c *wire.Command) {
 		o.waiting = append(o.waiting, c)
 		return
 	}
-	if s.phase() >= closing {
+	if s.phase() >= closing || s.holdBack(c) {
 		return
 	}
 	line := request.Of(c)
@@ -162,6 +168,7 @@ func (h *hub) answering() answers {
 		"watch": h.commandWatch, "query": h.commandQuery, "typing": h.commandTyping,
 		"room.enter": h.commandEnter, "room.leave": h.commandLeave, "room.window": h.commandWindow,
 		"publish": h.commandPublish, "ack": h.commandAck, "conversations": h.commandConversations,
+		"histories": h.commandHistories,
 	}
 }
 
@@ -185,11 +192,21 @@ type questions struct {
 	list []*link.Up
 }
 
-func (h *hub) request(s *socket, c *wire.Command, line *request.Command) {
+// asker is caller with what only the session's hub knows.
+func (s *socket) asker() request.Caller {
 	from := s.caller()
 	from.Session, from.Conn, from.Invisible = s.session.id, s.conn, s.user.invisible
-	list := line.Asks(from, c)
-	h.pass(h.edge.hubOf(list[0].Shard), &questions{s, c, line, list})
+	return from
+}
+
+func (h *hub) request(s *socket, c *wire.Command, line *request.Command) {
+	from := s.asker()
+	q := &questions{s, c, line, line.Asks(from, c)}
+	if consents := request.Consents(from, c); consents != nil {
+		h.askConsent(q, consents)
+		return
+	}
+	h.pass(h.edge.hubOf(q.list[0].Shard), q)
 }
 
 // askHere puts questions to a core, and answers when it has said yes to all of them, or no to one.

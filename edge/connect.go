@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -123,7 +124,7 @@ func (e *Edge) checkConnect(c *wire.Command, claims *auth.Claims) *request.Fault
 		m.DeviceId = claims.Device
 	}
 	from := request.Caller{App: claims.App, User: claims.User, AnyUser: e.cfg.AnyUser}
-	if bad := request.Of(c).Check(from, c); bad != nil {
+	if bad := cmp.Or(request.Of(c).Check(from, c), request.Only(claims.Only).Check(from, c)); bad != nil {
 		return bad
 	}
 	for _, user := range append([]string{claims.User}, claims.Watch...) {
@@ -140,6 +141,10 @@ func (e *Edge) checkConnect(c *wire.Command, claims *auth.Claims) *request.Fault
 	switch {
 	case len(m.Rooms) > wire.MaxRooms:
 		return request.Over("connect.rooms: more than 100")
+	case claims.Guest != 0 && !e.cfg.AnyUser():
+		return request.NotUpgraded("token: guest_ms")
+	case m.Conversations && !claims.Allows("conversations", false):
+		return request.Denied("the token does not allow conversations")
 	case claims.Device != "" && !wire.OfDevice(m.DeviceId, claims.Device):
 		return request.Denied("the token is for another device")
 	case (len(m.Watch) > 0 || m.Contacts) && !claims.Allows("watch", false) || len(m.Rooms) > 0 && !claims.Allows("room.enter", false):
@@ -173,6 +178,9 @@ func (s *socket) identify(c *wire.Connect, claims *auth.Claims) {
 	if r := positionOf(c.Outbox); r != nil {
 		s.session.extra().read = r
 	}
+	if claims.Only != nil {
+		s.only = new(request.Only(claims.Only))
+	}
 	s.allow(claims)
 	s.own(claims)
 	s.active.Store(unsaid)
@@ -194,9 +202,27 @@ func (s *socket) allow(claims *auth.Claims) {
 	}
 }
 
+// confined is to which rooms its token confines a session.
+func (s *socket) confined() request.Only {
+	if s.only == nil {
+		return nil
+	}
+	return *s.only
+}
+
+func (s *session) guestMs() int64 {
+	if s.rare == nil {
+		return 0
+	}
+	return s.rare.guest.Milliseconds()
+}
+
 // own takes over what a token says of itself.
 func (s *socket) own(claims *auth.Claims) {
 	s.session.jti = claims.ID
+	if claims.Guest.Milliseconds() != s.session.guestMs() {
+		s.session.extra().guest = claims.Guest
+	}
 	s.session.iat = 0
 	if !claims.Issued.IsZero() {
 		s.session.iat = claims.Issued.Unix()
@@ -222,6 +248,7 @@ func (s *socket) attach(call uint64, resume bool) *link.Attach {
 		Session: s.session.id, Resume: resume, Conn: s.conn, Attempt: s.session.attempt, Away: s.has(isAway),
 		ActiveAt: s.lastInput(), AwayAfterMs: s.edge.cfg.IdleAfter.Milliseconds(), GraceMs: int64(s.session.graceMs), Inactive: s.has(isInactive),
 		Jti: s.session.jti, Iat: s.session.iat, Client: s.session.client, Node: s.edge.cfg.Node, Outbox: s.session.position(),
+		GuestMs: s.session.guestMs(),
 	}
 }
 
@@ -287,12 +314,17 @@ func (h *hub) attached(o *opener, d *link.Down) {
 	o.gather = &collector{s: s, then: func(h *hub) { h.opened(o) }}
 	o.gather.add()
 	for _, r := range o.connect.Rooms {
-		h.enterRoom(s, r, o.gather, 0)
+		if s.confined().Has(r.Room) {
+			h.enterRoom(s, r, o.gather, 0)
+			continue
+		}
+		denied := wire.CodePermissionDenied.Error("the token is confined to other rooms", 0)
+		o.gather.entered(&wire.RoomEnterReply{Room: r.Room, Error: denied})
 	}
 	if o.connect.Contacts {
 		h.setFollowing(s, true, o.gather)
 	}
-	if o.connect.Conversations {
+	if o.connect.Conversations && h.edge.cfg.AnyUser() {
 		o.conversations = h.converse(s, o.gather)
 	}
 	o.gather.ask(h, watching{add: o.connect.Watch})
@@ -325,7 +357,7 @@ func (h *hub) opened(o *opener) {
 			r.SessionId, r.Resumed, r.User, r.ExpAt = s.session.id, o.answer.Resumed, s.user.key.User, o.exp
 			r.Node, r.PingMs = h.edge.cfg.Node, uint64(h.edge.cfg.PingInterval.Milliseconds())
 			r.ServerAt = uint64(h.edge.unix(h.edge.clock()))
-			r.Rooms, r.Conversations = o.gather.rooms, o.conversations.reply(nil)
+			r.Rooms, r.Conversations, r.MadeRooms = o.gather.rooms, o.conversations.reply(nil), h.edge.cfg.AnyUser()
 			if o.answer.Self != nil {
 				r.Self = selfOf(o.term, o.answer.Self)
 			}

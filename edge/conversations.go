@@ -2,8 +2,7 @@ package edge
 
 import (
 	"slices"
-
-	"google.golang.org/protobuf/proto"
+	"time"
 
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -11,21 +10,7 @@ import (
 	"muster/edge/request"
 )
 
-// followed is a room that lasts which sessions here follow, of the hub of its shard.
-type followed struct {
-	sockets   []*socket
-	head      uint64 // the last entry that was passed on, …
-	announced uint64 // … and which it was when the room was last announced
-}
-
-// following asks how rooms stand for a session, and follows them.
-type following struct {
-	s      *socket
-	rooms  []string
-	gather *conversations // nil: the session is told by a push
-}
-
-// conversations collects how a user's conversations stand. It belongs to the collector that it is a part of, or to a command.
+// conversations collects how a user's conversations stand, for a connect or a command.
 type conversations struct {
 	*collector
 	list map[string]*wire.Conversation // by room; only those that the rooms have answered have an epoch
@@ -34,84 +19,72 @@ type conversations struct {
 
 // converse lists the user's conversations, which the session follows from then on. The collector waits for them.
 func (h *hub) converse(s *socket, g *collector) *conversations {
-	c := &conversations{collector: g, list: map[string]*wire.Conversation{}}
+	c := &conversations{collector: g}
 	s.set(isConversing, true)
 	g.add()
-	call := h.expect(s.user.shard, long, func(d *link.Down) {
-		c.bad = refusalOf(d)
-		parts := make([][]string, len(h.edge.hubs))
-		for _, v := range request.Listed(d) {
+	h.askList(s, func(list []*wire.Conversation, bad *wire.Error) {
+		c.list, c.bad = make(map[string]*wire.Conversation, len(list)), bad
+		for _, v := range list {
 			c.list[v.Room] = v
-			n := int(roomShard(presence.Key{App: s.user.key.App, User: v.Room})) & (len(parts) - 1)
-			parts[n] = append(parts[n], v.Room)
 		}
-		for i, rooms := range parts {
-			if len(rooms) > 0 {
-				g.add()
-				h.pass(h.edge.hubs[i], &following{s, rooms, c})
-			}
-		}
+		h.followRooms(following{s: s, gather: c}, list)
 		g.done(h)
+	})
+	return c
+}
+
+// converseAgain makes up for what a user's list has said while its shard was not heard.
+func (h *hub) converseAgain(s *socket) {
+	if !s.has(isConversing) || s.phase() >= closing {
+		return
+	}
+	h.askList(s, func(list []*wire.Conversation, bad *wire.Error) {
+		if bad != nil {
+			time.AfterFunc(retryMoving, func() { h.tell(&listDue{s}) })
+		}
+		if len(list) > 0 {
+			s.push(&wire.Push{Conversations: list})
+		}
+		h.followRooms(following{s: s, onlyNew: true}, list)
+	})
+}
+
+type listDue struct{ s *socket }
+
+// askList asks which conversations a session may know of, and how its user keeps them.
+func (h *hub) askList(s *socket, then func([]*wire.Conversation, *wire.Error)) {
+	call := h.expect(s.user.shard, long, func(d *link.Down) {
+		beyond := func(c *wire.Conversation) bool { return !s.confined().Has(c.Room) }
+		then(slices.DeleteFunc(request.Listed(d), beyond), refusalOf(d))
 	})
 	ask := request.ListOf(s.user.key.App, s.user.key.User)
 	setCall(ask, call)
 	h.upSoon(s.user.shard, call, ask)
-	return c
 }
 
-// followHere follows rooms of this hub's shards. Who follows is noted first, so that nothing said meanwhile is missed.
-func (h *hub) followHere(m *following) {
-	for _, room := range m.rooms {
-		h.addFollower(presence.Key{App: m.s.user.key.App, User: room}, m.s)
+// followRooms gives each hub its part of some conversations.
+func (h *hub) followRooms(m following, list []*wire.Conversation) {
+	parts := map[*hub][]string{}
+	for _, c := range list {
+		to := h.roomHub(m.s, c.Room)
+		parts[to] = append(parts[to], c.Room)
 	}
-	h.askHeads(m)
-}
-
-func (h *hub) askHeads(m *following) {
-	by := map[uint32][]string{}
-	for _, room := range m.rooms {
-		n := roomShard(presence.Key{App: m.s.user.key.App, User: room})
-		by[n] = append(by[n], room)
-	}
-	for n, rooms := range by {
-		if m.gather != nil {
+	for to, rooms := range parts {
+		if m.rooms = rooms; m.gather != nil {
 			m.gather.add()
 		}
-		call := h.expect(n, long, func(d *link.Down) { h.stand(m, d.GetFollowing()) })
-		h.upSoon(n, call, &link.Up{Body: &link.Up_Follow{Follow: &link.Follow{
-			Call: call, App: m.s.user.key.App, User: m.s.user.key.User, Rooms: rooms,
-		}}})
-	}
-	if m.gather != nil {
-		m.gather.done(h)
+		h.pass(to, new(m))
 	}
 }
 
-// stand takes how rooms stand.
-func (h *hub) stand(m *following, f *link.Following) {
-	h.sayAll() // or a head would reveal a hole that is none
-	if f.GetCode() != link.Code_OK {
-		f = nil
+// take adds what a shard has answered; nil: it has not.
+func (c *conversations) take(h *hub, list []*wire.Conversation) {
+	c.mu.Lock()
+	if request.Stand(c.list, list); list == nil {
+		c.bad = wire.CodeMoving.Error("", retryMoving)
 	}
-	switch c := m.gather; {
-	case c != nil:
-		c.mu.Lock()
-		if request.Stand(c.list, f); f == nil {
-			c.bad = wire.CodeMoving.Error("", retryMoving)
-		}
-		c.mu.Unlock()
-		h.learnHeads(f)
-		c.done(h)
-	case f != nil:
-		h.learnHeads(f)
-		m.s.push(pushOf(f))
-	}
-}
-
-func pushOf(f *link.Following) *wire.Push {
-	push := &wire.Push{}
-	_ = proto.Unmarshal(f.GetPush(), push) // a core writes it
-	return push
+	c.mu.Unlock()
+	c.done(h)
 }
 
 // reply is a page of the list; nil if not all rooms could say how they stand.
@@ -123,6 +96,9 @@ func (c *conversations) reply(m *wire.Conversations) *wire.ConversationsReply {
 }
 
 func (h *hub) commandConversations(s *socket, c *wire.Command) *request.Fault {
+	if !h.edge.cfg.AnyUser() {
+		return request.NotUpgraded("conversations")
+	}
 	g := &collector{s: s}
 	var all *conversations
 	g.then = func(h *hub) {
@@ -138,98 +114,19 @@ func (h *hub) commandConversations(s *socket, c *wire.Command) *request.Fault {
 	return nil
 }
 
-// addFollower notes that a session follows a room.
-func (h *hub) addFollower(key presence.Key, s *socket) {
-	if s.phase() >= closing || slices.Contains(h.follows[s], key) {
-		return
+// listSaid takes what a user's list says of a conversation: that it is new, or how it is kept.
+func (h *hub) listSaid(m *link.RoomSaid, push *wire.Push) {
+	room := m.Joined
+	for _, c := range push.Conversations {
+		room = c.Room
 	}
-	h.say(key) // what it has said before is not for this session
-	h.follows[s] = append(h.follows[s], key)
-	sh := h.shards[roomShard(key)]
-	f := sh.followed[key]
-	if f == nil {
-		f = &followed{}
-		sh.followed[key] = f
-	}
-	f.sockets = append(f.sockets, s)
-}
-
-// dropFollower is its end. The core is told with the last one.
-func (h *hub) dropFollower(key presence.Key, s *socket) {
-	n := roomShard(key)
-	f := h.shards[n].followed[key]
-	if f == nil {
-		return
-	}
-	if f.sockets = slices.DeleteFunc(f.sockets, func(o *socket) bool { return o == s }); len(f.sockets) == 0 {
-		delete(h.shards[n].followed, key)
-		h.up(n, &link.Up{Body: &link.Up_Follow{Follow: &link.Follow{App: key.App, Rooms: []string{key.User}}}})
-	}
-}
-
-// unfollowAll forgets a session that ends.
-func (h *hub) unfollowAll(s *socket) {
-	for _, key := range h.follows[s] {
-		h.dropFollower(key, s)
-	}
-	delete(h.follows, s)
-	delete(h.behind, s)
-}
-
-// learnHeads notes how far rooms are, and lets those go who do not belong to them any more.
-func (h *hub) learnHeads(f *link.Following) {
-	for _, c := range pushOf(f).Conversations {
-		key := presence.Key{App: f.App, User: c.Room}
-		if c.Gone {
-			h.expel(key, f.User)
-		} else if here := h.shards[roomShard(key)].followed[key]; here != nil {
-			here.head = max(here.head, c.Head)
+	for _, s := range h.edge.sessionsOf(presence.Key{App: m.App, User: m.User}) {
+		switch {
+		case !s.has(isConversing) || s.phase() >= closing || !s.confined().Has(room):
+		case m.Joined != "":
+			h.pass(h.roomHub(s, room), &following{s: s, rooms: []string{room}})
+		default:
+			s.push(push)
 		}
-	}
-}
-
-// announced takes how the rooms stand that a user here follows, as their new core says. Its sessions are told where they may have missed
-// something.
-func (h *hub) announced(f *link.Following) {
-	for _, c := range pushOf(f).Conversations {
-		key := presence.Key{App: f.App, User: c.Room}
-		here := h.shards[roomShard(key)].followed[key]
-		if here == nil || !c.Gone && c.Head <= here.announced {
-			continue
-		}
-		cast := newBroadcast(&wire.Push{Conversations: []*wire.Conversation{c}})
-		for _, s := range here.sockets {
-			if s.user.key.User == f.User && s.phase() == live {
-				cast.to(s)
-			}
-		}
-	}
-	h.learnHeads(f)
-}
-
-// expel ends the follows of a user who does not belong to a room any more, and takes it out of the room; with "" everybody: it has ended.
-func (h *hub) expel(key presence.Key, user string) {
-	n := roomShard(key)
-	if f := h.shards[n].followed[key]; f != nil {
-		for _, s := range slices.Clone(f.sockets) {
-			if user == "" || s.user.key.User == user {
-				h.follows[s] = slices.DeleteFunc(h.follows[s], func(k presence.Key) bool { return k == key })
-				h.dropFollower(key, s)
-			}
-		}
-	}
-	r := h.shards[n].rooms[key]
-	if r == nil {
-		return
-	}
-	for _, t := range slices.Clone(r.seats) {
-		if user != "" && t.user != user {
-			continue
-		}
-		h.vacate(key, t.conn)
-		if s := h.edge.sockets.byConn(t.conn); s != nil {
-			h.pass(s.home(), &notEntered{s, key.User, t.enter})
-		}
-		h.up(n, &link.Up{Body: &link.Up_Room{Room: t.leave(key, link.Cause_BYE)}})
 	}
 }

@@ -325,7 +325,7 @@ func defect(name string, f func() faults) injected.Bug {
 	}}
 }
 
-var defects = []injected.Bug{
+var defects = append([]injected.Bug{
 	defect("term check off at the edge", func() faults {
 		all := &terms{}
 		return faults{edge: func(e link.Edge) link.Edge { return &termless{e, all} }}
@@ -333,7 +333,7 @@ var defects = []injected.Bug{
 	defect("no re-announcement after a lost link", func() faults {
 		return faults{core: func(k link.Core) link.Core { return &forgetful{Core: k} }}
 	}),
-}
+}, talkDefects...)
 
 // TestInjectedBugs shows that each turns a checker red.
 func TestInjectedBugs(t *testing.T) { injected.Found(t, defects) }

@@ -38,6 +38,9 @@ type store struct {
 	index uint64
 
 	deposed [link.Shards]uint64 // terms in which nothing is committed any more
+
+	slow    bool     // proposals wait …
+	waiting []func() // … here, for sync
 }
 
 func (s *store) Propose(shard uint32, term, seq uint64, _ int64, writes []row.Write) error {
@@ -46,14 +49,31 @@ func (s *store) Propose(shard uint32, term, seq uint64, _ int64, writes []row.Wr
 	if s.terms[shard] != term {
 		return actors.ErrNotLeader
 	}
-	if s.deposed[shard] == term {
-		return nil
+	commit := func() {
+		if s.terms[shard] == term && s.deposed[shard] != term {
+			s.rows.shards[shard].Write(writes...)
+			s.index++
+			s.node.Committed(shard, term, seq, s.index)
+		}
 	}
-	s.rows.shards[shard].Write(writes...)
-	s.index++
-	s.node.Committed(shard, term, seq, s.index)
+	if s.slow {
+		s.waiting = append(s.waiting, commit)
+	} else {
+		commit()
+	}
 	return nil
 }
+
+// sync commits what waits, and says whether later proposals do.
+func (s *store) sync(slow bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, commit := range s.waiting {
+		commit()
+	}
+	s.slow, s.waiting = slow, nil
+}
+
 func (s *store) Get(shard uint32, key []byte) ([]byte, bool, error) {
 	return s.rows.shards[shard].Get(key)
 }
@@ -80,6 +100,12 @@ type cluster struct {
 	cores []*member
 	term  uint64
 	home  [link.Shards]*member
+	leader [link.Shards]atomic.Pointer[actors.Node] // the same, for the cores
+}
+
+func (c *cluster) route(shard uint32, m *link.Up) error {
+	c.leader[shard].Load().Routed(m)
+	return nil
 }
 
 // faults stand between the edge and each core.
@@ -104,7 +130,8 @@ func newCluster(t *testing.T, n int, far bool, f faults, change ...func(*edge.Co
 	all := &rows{}
 	for i := range n {
 		m := &member{store: &store{rows: all}, name: fmt.Sprint("n", i)}
-		if m.node, err = actors.New(actors.Config{Name: m.name, Store: m.store, Presence: f.rules}); err != nil {
+		cfg := actors.Config{Name: m.name, Store: m.store, Presence: f.rules, Route: c.route}
+		if m.node, err = actors.New(cfg); err != nil {
 			t.Fatal(err)
 		}
 		if err := m.node.Start(); err != nil {
@@ -156,6 +183,7 @@ func (c *cluster) open(shard uint32, m *member) {
 	c.term++
 	m.lead(shard, c.term)
 	c.home[shard] = m
+	c.leader[shard].Store(m.node)
 	m.node.Opened(shard, c.term, 1, time.Now().UnixMilli())
 }
 

@@ -119,6 +119,7 @@ func (h *hub) followAll(n uint32, one presence.Key) {
 		for _, s := range u.conns() {
 			if s.has(isAttached) {
 				h.followAgain(s)
+				h.converseAgain(s)
 			}
 		}
 	}

@@ -23,16 +23,17 @@ type hub struct {
 	turns  turns
 	shards [shards]*shard // nil: another hub's
 
-	calls    map[uint64]*call
-	queues   [2]queue // calls by time-out: short, long
-	openers  map[uint64]*opener
-	follows  map[*socket][]presence.Key   // rooms that last, of those that follow any
-	behind   map[*socket][]presence.Key   // of which they have missed something
-	late     map[*socket][]*wire.CastPush // what waits for those who do not keep up
-	batches  map[presence.Key]roomBatch   // by room, …
-	sayAt    int64                        // … and when they are due, clock ms; 0: in this turn
-	connects connectQueue
-	answers  answers
+	calls      map[uint64]*call
+	queues     [2]queue // calls by time-out: short, long
+	openers    map[uint64]*opener
+	followerAt map[followKey]int32
+	follows    map[*socket][]*followed      // rooms that last, of those that follow any
+	behind     map[*socket][]presence.Key   // of which they have missed something
+	late       map[*socket][]*wire.CastPush // what waits for those who do not keep up
+	batches    map[presence.Key]roomBatch   // by room, …
+	sayAt      int64                        // … and when they are due, clock ms; 0: in this turn
+	connects   connectQueue
+	answers    answers
 
 	pend     map[uint32]*pending
 	spare    []*pending
@@ -108,7 +109,8 @@ func newHub(e *Edge, n int) *hub {
 	h := &hub{
 		edge: e, bit: 1 << n, seed: maphash.MakeSeed(),
 		calls: make(map[uint64]*call), openers: make(map[uint64]*opener),
-		follows: make(map[*socket][]presence.Key), behind: make(map[*socket][]presence.Key), late: make(map[*socket][]*wire.CastPush),
+		follows: make(map[*socket][]*followed), followerAt: make(map[followKey]int32),
+		behind: make(map[*socket][]presence.Key), late: make(map[*socket][]*wire.CastPush),
 		batches: make(map[presence.Key]roomBatch), pend: make(map[uint32]*pending),
 		turns: turns{next: make(chan func(), 1), quit: make(chan struct{})},
 	}
@@ -254,6 +256,12 @@ func (h *hub) takeRelayed(m any) {
 		h.askHere(m)
 	case *following:
 		h.followHere(m)
+	case *scattered:
+		h.askScattered(m)
+	case *listDue:
+		h.converseAgain(m.s)
+	case turnDue:
+		h.takeTurn(m.room)
 	}
 }
 
@@ -292,8 +300,10 @@ func (h *hub) down(m *link.Down) {
 		h.said(m.Shard, b.Said)
 	case *link.Down_Following:
 		if !h.answered(b.Following.Call, m) {
-			h.announced(b.Following)
+			h.announced(m.Shard, b.Following)
 		}
+	case *link.Down_Admission:
+		h.admission(m.Shard, b.Admission)
 	case *link.Down_RoomChange:
 		h.roomChange(m.Shard, m.Term, b.RoomChange)
 	case *link.Down_Outbox:

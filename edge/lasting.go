@@ -14,6 +14,7 @@ import (
 type roomBatch struct {
 	messages []*wire.RoomMessage
 	bytes    int
+	large    bool
 }
 
 // said passes on what a room that lasts, or a list of conversations, has to say.
@@ -24,37 +25,44 @@ func (h *hub) said(n uint32, m *link.RoomSaid) {
 	switch {
 	case m.Room == "":
 		h.listSaid(m, push)
-		return
 	case len(push.Cast) > 0:
 		h.cast(n, key, push.Cast[0])
-		return
+	case m.Withheld:
+		h.say(key)
+		h.eachHearer(key, m.Large, func(s *socket) { h.fallBehind(key, s) })
 	case m.User != "":
 		h.say(key)
-		own, cast := func(s *socket) bool { return s.user.key.User == m.User }, newBroadcast(push)
-		h.tellFollowers(key, cast, own)
-		if len(push.Messages) > 0 { // the rest is for those who want to know of conversations
-			h.tellSeats(key, cast, own)
-		}
-		return
+		h.sayAlone(key, m.User, push)
+	default:
+		h.batch(key, m, push.Messages)
 	}
-	b := h.batches[key]
-	b.messages, b.bytes = append(b.messages, push.Messages...), b.bytes+len(m.Push)
+}
+
+// sayAlone tells the sessions of one user: of entries all that hear the room, of a conversation those that follow it.
+func (h *hub) sayAlone(key presence.Key, user string, push *wire.Push) {
+	f, cast := h.followedRoom(key), newBroadcast(push)
+	for _, s := range h.edge.sessionsOf(presence.Key{App: key.App, User: user}) {
+		if h.follower(f, s).hears() || len(push.Messages) > 0 && h.seated(key, s) {
+			h.tellOfRoom(key, s, cast)
+		}
+	}
+}
+
+// batch adds entries to those that go out together.
+func (h *hub) batch(key presence.Key, m *link.RoomSaid, entries []*wire.RoomMessage) {
 	if len(h.batches) == 0 {
 		h.sayLater()
 	}
-	h.batches[key] = b
-	if b.bytes > frameSoft {
+	b := h.batches[key]
+	b = roomBatch{append(b.messages, entries...), b.bytes + len(m.Push), m.Large}
+	if h.batches[key] = b; b.bytes > frameSoft {
 		h.say(key)
 	}
-	for _, e := range push.Messages {
-		for _, c := range e.Members {
-			if c.Role == "" {
-				h.say(key) // while it may still hear it
-				h.expel(key, c.User)
+	if f := h.followedRoom(key); f != nil {
+		for _, e := range entries {
+			if h.dismiss(f, e); m.Large {
+				h.tellMentioned(f, e)
 			}
-		}
-		if e.Ended {
-			h.expel(key, "")
 		}
 	}
 }
@@ -79,54 +87,54 @@ func (h *hub) sayLater() {
 }
 
 func (h *hub) say(key presence.Key) {
-	list := h.batches[key].messages
-	if len(list) == 0 {
+	b, some := h.batches[key]
+	if !some {
 		return
 	}
 	if delete(h.batches, key); len(h.batches) == 0 {
 		h.sayAt = 0
 	}
-	cast, all := newBroadcast(&wire.Push{Messages: list}), func(*socket) bool { return true }
-	h.tellFollowers(key, cast, all)
-	h.tellSeats(key, cast, all)
-	if f := h.shards[roomShard(key)].followed[key]; f != nil {
-		f.head = max(f.head, list[len(list)-1].Offset)
-	}
+	cast := newBroadcast(&wire.Push{Messages: b.messages})
+	h.eachHearer(key, b.large, func(s *socket) { h.tellOfRoom(key, s, cast) })
 }
 
-func (h *hub) tellFollowers(key presence.Key, cast *broadcast, which func(*socket) bool) {
-	if f := h.shards[roomShard(key)].followed[key]; f != nil {
-		for _, s := range f.sockets {
-			if which(s) {
-				h.tellOfRoom(key, s, cast)
+func (f *follower) hears() bool { return f != nil && f.admitted }
+
+// eachHearer visits the sessions that are to be told at once what a room says, each once.
+func (h *hub) eachHearer(key presence.Key, large bool, tell func(*socket)) {
+	sh := h.shards[roomShard(key)]
+	switch f := sh.followed[key]; {
+	case f == nil:
+	case large:
+		h.tellInTurn(f)
+	default:
+		for _, who := range f.followers {
+			if who.admitted {
+				tell(who.s)
+			}
+		}
+	}
+	if r, f := sh.rooms[key], sh.followed[key]; r != nil {
+		for _, t := range r.seats {
+			if s := h.edge.sockets.byConn(t.conn); s != nil && t.hears() && (large || !h.follower(f, s).hears()) {
+				tell(s)
 			}
 		}
 	}
 }
 
-// tellSeats tells those who are in a room and do not follow it.
-func (h *hub) tellSeats(key presence.Key, cast *broadcast, which func(*socket) bool) {
-	if r := h.shards[roomShard(key)].rooms[key]; r != nil {
-		for _, seat := range r.seats {
-			s := h.edge.sockets.byConn(seat.conn)
-			if s != nil && seat.subscribe && which(s) && !slices.Contains(h.follows[s], key) {
-				h.tellOfRoom(key, s, cast)
-			}
-		}
-	}
+// seated reports that a session has entered a room, and hears it.
+func (h *hub) seated(key presence.Key, s *socket) bool {
+	r := h.shards[roomShard(key)].rooms[key]
+	return r != nil && slices.ContainsFunc(r.seats, func(t *seat) bool { return t.conn == s.conn && t.hears() })
 }
 
-// tellOfRoom writes to a session, unless it does not keep up: then it is told how the room stands when it does again, and reads the log.
+// tellOfRoom writes to a session, unless it does not keep up.
 func (h *hub) tellOfRoom(key presence.Key, s *socket, cast *broadcast) {
 	switch {
-	case s.phase() != live && s.phase() != opening:
+	case s.phase() >= closing:
 	case s.out.busy() || len(h.behind[s]) > 0:
-		if !slices.Contains(h.behind[s], key) {
-			h.behind[s] = append(h.behind[s], key)
-		}
-		if s.out.ready(h.bit) { // else it wakes the hub
-			h.catchUp(s)
-		}
+		h.fallBehind(key, s)
 	case h.pend[s.idx].answers(): // one write with what else there is, such as the answer to who has said it
 		h.post(s, cast.frame())
 	default:
@@ -134,34 +142,58 @@ func (h *hub) tellOfRoom(key presence.Key, s *socket, cast *broadcast) {
 	}
 }
 
-// catchUp tells a session how the rooms stand of which it has missed something.
-func (h *hub) catchUp(s *socket) {
-	keys := h.behind[s]
-	if len(keys) == 0 {
+// fallBehind notes that a session has missed something of a room. It is told so when it takes frames, and reads the log.
+func (h *hub) fallBehind(key presence.Key, s *socket) {
+	if s.phase() >= closing {
 		return
 	}
-	delete(h.behind, s)
-	m := &following{s: s}
-	for _, key := range keys {
-		m.rooms = append(m.rooms, key.User)
+	if !slices.Contains(h.behind[s], key) {
+		h.behind[s] = append(h.behind[s], key)
 	}
-	h.askHeads(m)
+	if s.out.ready(h.bit) { // else it wakes the hub
+		h.catchUp(s)
+	}
 }
 
-// listSaid takes what a user's list of conversations says: a new one is followed by those sessions that want to know of them.
-func (h *hub) listSaid(m *link.RoomSaid, push *wire.Push) {
-	u := h.edge.users.get(userShard(presence.Key{App: m.App, User: m.User}), presence.Key{App: m.App, User: m.User})
-	if u == nil {
+// catchUp tells a session of which rooms it has missed something, and of its conversations how they stand.
+func (h *hub) catchUp(s *socket) {
+	var follows, entered []string
+	for _, key := range h.behind[s] {
+		if h.follower(h.followedRoom(key), s) != nil {
+			follows = append(follows, key.User)
+		} else {
+			entered = append(entered, key.User)
+		}
+	}
+	if delete(h.behind, s); entered != nil {
+		s.push(&wire.Push{Missed: entered})
+	}
+	if follows != nil {
+		h.followHere(&following{s: s, rooms: follows})
+	}
+}
+
+// admission takes what a core says of the places in a room that lasts.
+func (h *hub) admission(n uint32, m *link.Admission) {
+	key := presence.Key{App: m.App, User: m.Room}
+	r := h.shards[n].rooms[key]
+	if r == nil {
 		return
 	}
-	cast := newBroadcast(push)
-	for _, s := range u.conns() {
-		switch {
-		case !s.has(isConversing) || s.phase() >= closing:
-		case m.Joined != "":
-			h.pass(h.roomHub(s, m.Joined), &following{s: s, rooms: []string{m.Joined}})
-		default:
-			cast.to(s)
+	h.say(key)
+	admitted, expelled := visibleSet(m.Admitted), visibleSet(m.Expelled)
+	for _, t := range slices.Clone(r.seats) {
+		switch s := h.edge.sockets.byConn(t.conn); {
+		case s == nil:
+		case expelled[t.user]:
+			h.vacate(key, t.conn)
+			h.pass(s.home(), &notEntered{s, key.User, t.enter})
+			h.up(n, &link.Up{Body: &link.Up_Room{Room: t.leave(key, link.Cause_BYE)}})
+			s.push(&wire.Push{Expelled: []string{m.Room}})
+		case admitted[t.user] && t.unchecked:
+			if t.unchecked = false; t.subscribe {
+				h.fallBehind(key, s)
+			}
 		}
 	}
 }

@@ -34,6 +34,7 @@ type seat struct {
 	infoAt    int64 // since when it says that, as the core says, Unix ms: the next core is told it
 	occupy    bool
 	subscribe bool
+	unchecked bool                 // the room lasts, and its core has not said yet that the user may be there
 	state     *link.Occupant       // as everyone sees the user
 	since     int64                // when the user entered, as the core says, Unix ms: the next core is told it
 	sees      map[string]lastSight // occupants who are not seen alike by all; nil for most
@@ -41,6 +42,9 @@ type seat struct {
 	listed    bool                 // it was told who is there: sees and blind hold
 	before    *seat                // until the core has answered: what the session has if the enter fails
 }
+
+// hears reports that the session is told what happens in the room.
+func (t *seat) hears() bool { return t.subscribe && !t.unchecked }
 
 func roomShard(k presence.Key) uint32 { return link.ShardOf(k.App, link.KindRoom, k.User) }
 
@@ -134,7 +138,6 @@ func (t *seat) command(app, room string, call uint64) *link.RoomCommand {
 func (h *hub) enterHere(m *entering) {
 	key := presence.Key{App: m.s.user.key.App, User: m.room}
 	n := roomShard(key)
-	h.say(key) // what it has said before is not for this session
 	sh := h.shards[n]
 	r := sh.rooms[key]
 	if r == nil {
@@ -143,9 +146,13 @@ func (h *hub) enterHere(m *entering) {
 	}
 	t := m.seat
 	r.take(&t)
+	t.unchecked = wire.ValidRoom(m.room) && (t.before == nil || t.before.unchecked)
 	call := h.expect(n, long, func(d *link.Down) {
 		if _, err := roomReply(m.room, d); err != nil {
 			h.giveBack(m.s, key, &t)
+		} else {
+			h.say(key) // what it has said before is not for this session
+			t.unchecked = false
 		}
 		t.before = nil
 		t.infoAt = d.GetRoom().GetInfoAt()
@@ -258,7 +265,7 @@ func (h *hub) giveBack(s *socket, key presence.Key, t *seat) {
 		h.vacate(key, t.conn)
 		h.pass(s.home(), &notEntered{s, key.User, t.enter})
 	} else {
-		t.before.state, r.seats[i] = t.state, t.before
+		t.before.state, t.before.unchecked, r.seats[i] = t.state, t.unchecked, t.before
 		c = t.before.command(key.App, key.User, 0)
 	}
 	h.up(roomShard(key), &link.Up{Body: &link.Up_Room{Room: c}})

@@ -216,10 +216,25 @@ func TestRemovedMemberLeaves(t *testing.T) {
 		k.got()
 		k.said("team:a", "", &wire.RoomMessage{Room: "team:a", Offset: 4, From: "ann", At: 5, Members: []*wire.MemberChange{{User: "u"}}})
 		equal(t, "push", k.got(), `{"push":{"messages":[{"room":"team:a","offset":4,"from":"ann","at":5,"members":[{"user":"u"}]}]}}`)
+		out := &link.Admission{App: "default", Room: "team:a", Expelled: []string{"u"}}
+		k.core.say(roomShard(presence.Key{App: out.App, User: out.Room}), &link.Down{Body: &link.Down_Admission{Admission: out}})
+		equal(t, "push", k.got(), `{"push":{"expelled":["team:a"]}}`)
 		k.said("team:a", "", &wire.RoomMessage{Room: "team:a", Offset: 5, From: "ann", At: 6, Body: "1"})
 		if got := k.got(); got != "" || left != 1 {
 			t.Errorf("told %s, and the room was left %d times", got, left)
 		}
+	})
+}
+
+// Who has asked to enter a room that lasts hears nothing of it before its core has said yes.
+func TestStrangerAtTheDoor(t *testing.T) {
+	inKept(t, "u", &wire.Connect{}, nil, func(k *kept) {
+		k.roomCore(func(*link.RoomCommand) *link.RoomReply { return nil })
+		k.got()
+		k.enter("team:a")
+		k.got()
+		k.said("team:a", "", &wire.RoomMessage{Room: "team:a", Offset: 5, From: "ann", At: 6, Body: "1"})
+		equal(t, "push", k.got(), "")
 	})
 }
 

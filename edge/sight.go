@@ -143,7 +143,7 @@ func (e *Edge) lookAt(ctx context.Context, app string, n uint32, users []string,
 func (h *hub) lookers(r *roomHere) (all []looker) {
 	known := map[string]bool{}
 	for _, t := range r.seats {
-		if s := h.edge.sockets.byConn(t.conn); s != nil && t.subscribe && !known[t.user] {
+		if s := h.edge.sockets.byConn(t.conn); s != nil && t.hears() && !known[t.user] {
 			known[t.user] = true
 			all = append(all, looker{t.user, s.user.hidden.Load()})
 		}
@@ -287,7 +287,7 @@ func (h *hub) tellRoom(term uint64, r *roomHere, c *link.RoomChange, found sight
 		t.learn(c.Enter)
 		t.learn(c.Update)
 		s := h.edge.sockets.byConn(t.conn)
-		if !t.subscribe || s == nil || s.phase() >= closing {
+		if !t.hears() || s == nil || s.phase() >= closing {
 			continue
 		}
 		if !t.listed && t.state.Sight != 0 && !c.All { // it may have a block there; the list that follows has this

@@ -12,6 +12,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/netpoll"
+	"muster/edge/request"
 )
 
 // phase is how far a socket has come; it only rises.
@@ -75,6 +76,7 @@ type socket struct {
 	adrift bool
 
 	// Set before the home hub hears of the socket, then of the hub.
+	only    *request.Only // nil: the token is not confined; it never changes
 	user    *local
 	session session
 	watches []uint32 // sorted refs of watched users; guarded by who.mu
@@ -99,7 +101,9 @@ type rare struct {
 	rooms  []roomSeat
 	typing []typist
 	claims []ownClaim
-	read   *reading // nil: the device does not read its user's outbox
+	read   *reading        // nil: the device does not read its user's outbox
+	guest  time.Duration   // as the token says
+	held   []*wire.Command // that wait for an earlier one, which is the first: see askConsent
 }
 
 // unsaid stands for the last input of a user while it is not known: see hub.resumeIdle.

@@ -132,7 +132,7 @@ func (h *hub) typingOut(n uint32, t *link.TypingOut) {
 		if r := h.shards[n].rooms[presence.Key{App: t.App, User: t.Room}]; r != nil {
 			for _, seat := range r.seats {
 				known, unlike := seat.sees[t.User]
-				if s := h.edge.sockets.byConn(seat.conn); s != nil && seat.subscribe && seat.user != t.User && (!unlike || known.Typing()) {
+				if s := h.edge.sockets.byConn(seat.conn); s != nil && seat.hears() && seat.user != t.User && (!unlike || known.Typing()) {
 					show(s)
 				}
 			}

@@ -47,6 +47,10 @@ func (tokens) Verify(_ context.Context, token string) (auth.Claims, error) {
 		c.Caps = strings.Split(rest[5:], ",")
 	case strings.HasPrefix(rest, "rooms="):
 		c.Rooms = strings.Split(rest[6:], ",")
+	case strings.HasPrefix(rest, "only="):
+		c.Only = strings.Split(rest[5:], ",")
+	case strings.HasPrefix(rest, "guest="):
+		c.Guest, _ = time.ParseDuration(rest[6:])
 	case strings.HasPrefix(rest, "dev="):
 		c.Device = rest[4:]
 	case strings.HasPrefix(rest, "jti="):

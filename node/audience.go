@@ -10,7 +10,7 @@ import (
 var audienceFields = map[string]presence.Mask{
 	"state": presence.FieldState, "last_seen": presence.FieldLastSeen, "status": presence.FieldStatus,
 	"devices": presence.FieldDevices, "activity": presence.FieldActivity, "typing": presence.FieldTyping,
-	"receipts": presence.FieldReceipts,
+	"receipts": presence.FieldReceipts, "add": presence.FieldAdd,
 }
 
 var audienceRules = map[string]presence.Rule{
@@ -35,7 +35,7 @@ func defaultAudience(pairs []string) (*presence.Audience, error) {
 		name, rule, ok := strings.Cut(pair, "=")
 		field, known := audienceFields[name]
 		if !ok || !known {
-			return nil, fmt.Errorf("default-audience: %q is not field=rule; fields are state, last_seen, status, devices, activity, typing, receipts", pair)
+			return nil, fmt.Errorf("default-audience: %q is not field=rule; fields are state, last_seen, status, devices, activity, typing, receipts, add", pair)
 		}
 		who, known := audienceRules[rule]
 		if !known {

@@ -12,6 +12,7 @@ import (
 
 	"muster/edge"
 	"muster/edge/listen"
+	"muster/edge/request"
 	"muster/node/config"
 )
 
@@ -28,6 +29,9 @@ func (c *Config) Check() error {
 		if _, _, err := net.SplitHostPort(a.addr); err != nil {
 			return fmt.Errorf("%s: %q is not an address; write host:port, such as 127.0.0.1:8000", a.name, a.addr)
 		}
+	}
+	if _, err := request.RoomDefaults(c.RoomDefaults); err != nil {
+		return err
 	}
 	if err := c.checkCluster(); err != nil {
 		return err

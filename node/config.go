@@ -2,9 +2,10 @@ package node
 
 import (
 	"log/slog"
+	"time"
+
 	"muster/actors/presence"
 	"muster/edge"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -38,14 +39,15 @@ type Config struct {
 	ClusterCA         string   `name:"cluster-ca" default:"" path:"true" help:"PEM file with the certificate and the key (PKCS 8) of a CA of your own that makes the nodes' certificates, instead of one that cluster-secret makes; gossip needs the secret all the same. Nodes of further CAs in the file are believed too. Changes are taken up while the node runs"`
 	Zone              string   `name:"zone" default:"" help:"where this node stands, such as a data centre; replicas of a shard spread over zones"`
 
-	JWTKey      string   `name:"jwt-key" default:"" secret:"true" help:"key that signs client tokens: an HS256 secret, or a PEM public key (RS256, ES256, EdDSA)"`
-	JWTKeyFile  string   `name:"jwt-key-file" default:"" path:"true" help:"file that holds the key of jwt-key; read again on SIGHUP"`
-	JWKSURL     []string `name:"jwks-url" default:"" help:"key sets (https URLs) that sign client tokens"`
-	UserClaim   string   `name:"user-claim" default:"sub" help:"claim of client tokens that holds the user's id, such as user_id; a whole number is its digits"`
-	Issuer      string   `name:"issuer" default:"" help:"iss that client tokens must carry"`
-	Audience    string   `name:"audience" default:"" help:"aud that client tokens must carry"`
-	ClientRooms bool     `name:"client-rooms" default:"false" help:"client tokens without caps may make rooms that last and write there, as with --dev; else only those that name send, room.create and so on"`
-	Origin      []string `name:"origin" default:"" help:"origins that browsers may connect from, such as https://app.example; * within a host name allowed"`
+	JWTKey       string   `name:"jwt-key" default:"" secret:"true" help:"key that signs client tokens: an HS256 secret, or a PEM public key (RS256, ES256, EdDSA)"`
+	JWTKeyFile   string   `name:"jwt-key-file" default:"" path:"true" help:"file that holds the key of jwt-key; read again on SIGHUP"`
+	JWKSURL      []string `name:"jwks-url" default:"" help:"key sets (https URLs) that sign client tokens"`
+	UserClaim    string   `name:"user-claim" default:"sub" help:"claim of client tokens that holds the user's id, such as user_id; a whole number is its digits"`
+	Issuer       string   `name:"issuer" default:"" help:"iss that client tokens must carry"`
+	Audience     string   `name:"audience" default:"" help:"aud that client tokens must carry"`
+	ClientRooms  bool     `name:"client-rooms" default:"false" help:"client tokens without caps may make rooms that last and write there, as with --dev; else only those that name send, room.create and so on"`
+	RoomDefaults []string `name:"room-defaults" default:"" help:"settings that rooms which last are made with, by kind, such as support:history=since_join"`
+	Origin       []string `name:"origin" default:"" help:"origins that browsers may connect from, such as https://app.example; * within a host name allowed"`
 
 	TLSCert      string   `name:"tls-cert" default:"" path:"true" help:"certificate for clients, PEM; read again when it changes"`
 	TLSKey       string   `name:"tls-key" default:"" path:"true" help:"private key of tls-cert, PEM"`
@@ -53,7 +55,7 @@ type Config struct {
 	APIKey       []string `name:"api-key" default:"" secret:"true" help:"bearer keys of the HTTP API; app:key binds one to an app"`
 	Pprof        bool     `name:"pprof" default:"false" help:"serve /debug/pprof on the API listener, behind the API key"`
 
-	DefaultAudience []string `name:"default-audience" default:"last_seen=contacts,devices=contacts" help:"who sees what unless a user says otherwise: field=everyone|contacts|nobody; fields state, last_seen, status, devices, activity, typing, receipts"`
+	DefaultAudience []string `name:"default-audience" default:"last_seen=contacts,devices=contacts" help:"who sees what unless a user says otherwise: field=everyone|contacts|nobody; fields state, last_seen, status, devices, activity, typing, receipts, and add: who may add it to rooms"`
 	Reciprocal      []string `name:"reciprocal" default:"last_seen" help:"fields (last_seen, state) that a user who hides them from everyone cannot see of anybody"`
 	CoarseLastSeen  bool     `name:"coarse-last-seen" default:"false" help:"who may see a user's state but not last seen is told recently, week, month or long_ago"`
 

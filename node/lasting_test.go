@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -225,4 +226,30 @@ func TestFollowerHearsOfAll(t *testing.T) {
 		must(ann.Send(ctx, room, "still here"))
 	}
 	hear(2)
+}
+
+// A room has the settings of its kind, and the Go client all that its moderators need.
+func TestModeration(t *testing.T) {
+	ctx, n := t.Context(), start(t, node.Config{RoomDefaults: []string{"club:join=ask", "club: slow_ms = 5"}})
+	ann, zoe := connect(t, n, "ann", muster.Options{}), connect(t, n, "zoe", muster.Options{})
+	id := must(ann.CreateRoom(ctx, muster.NewRoom{Kind: "club"}))
+	must(ann.SetRoom(ctx, &muster.RoomSet{Room: id, Document: &muster.RoomDocument{Public: "{\n\"name\":1}"}}))
+	err := zoe.JoinRoom(ctx, id)
+	if r := must(zoe.GetRoom(ctx, id)); !r.Asking || r.Settings.GetSlowMs() != 5 || r.Document.Public != `{"name":1}` {
+		t.Fatal(r, err)
+	}
+	for m, err := range ann.Asking(ctx, id) {
+		err = errors.Join(err, ann.AddMembers(ctx, id, "", m.User), ann.MuteMembers(ctx, id, time.Now().Add(time.Hour), m.User))
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := zoe.Send(ctx, id, "hi"); !errors.Is(err, &muster.Error{Code: wire.CodePermissionDenied}) {
+		t.Error("who is muted writes:", err)
+	}
+	for _, wrong := range []string{"join=ask", "club:join=all", "club:jion=ask", "club:slow_ms=x", "direct:enter=everyone"} {
+		if err := (&node.Config{RoomDefaults: []string{wrong}}).Check(); !strings.Contains(fmt.Sprint(err), wrong) {
+			t.Errorf("%s: %v", wrong, err)
+		}
+	}
 }

@@ -25,6 +25,7 @@ import (
 	"muster/edge/demo"
 	"muster/edge/hooks"
 	"muster/edge/listen"
+	"muster/edge/request"
 	"muster/node/durable"
 	"muster/node/members"
 	"muster/persistence"
@@ -208,6 +209,9 @@ func (n *Node) startCore() error {
 	}
 	if n.members != nil {
 		cfg.Route, cfg.Alive, cfg.Others = n.members.Route, n.members.Alive, n.members.Others
+	}
+	if cfg.RoomDefaults, err = request.RoomDefaults(n.cfg.RoomDefaults); err != nil {
+		return err
 	}
 	if n.audience != nil {
 		cfg.Graph = n.audience.Ask

@@ -27,6 +27,12 @@ type Input struct {
 	ID      ID     // its client_id, if it has one
 	Digest  uint64 // and what must not differ under it
 
+	Unwilling []string           // whom the command must not make members, as their shards have said
+	Friends   []string           // who has approved User as a contact
+	Pages     int                // of several rooms, which share the bytes of one
+	Defaults  *wire.RoomSettings // of the room's kind
+	Waited    bool               // it is given again: see Output.Wait
+
 	From    string // who tells
 	Told    *Told
 	Refused *Tell // what another actor has not taken
@@ -46,12 +52,16 @@ type Output struct {
 	Puts   []core.Put
 	Tells  []Tell
 	Said   []*wire.RoomMessage
-	Alone  *wire.Push     // for the sessions of Input.User, or of the list's
-	Cast   *wire.CastPush // for those who are there, if they keep up
-	Joined string         // a room that the list's user belongs to now
+	Alone  *wire.Push         // for the sessions of Input.User, or of the list's
+	Read   *wire.Conversation // for the sessions of Input.User, after Said
+	Cast   *wire.CastPush     // for those who are there, if they keep up
+	Joined string             // a room that the list's user belongs to now
 	Reply  Reply
 	Due    int64 // Unix ms: give the actor Input.Due then; 0: it needs none, or has one
 	NotDue int64 // an earlier Due that does not count any more
+
+	Withheld bool // not all may see Said: they have to read the log instead
+	Narrowed bool // somebody who is there may not be admitted any more
 
 	Wait  bool // nothing more was done: give the input again when the actor has been told something
 	Again bool // of what was told a part is done: it has to be told again

@@ -55,7 +55,7 @@ func (s *step) message(offset uint64, by *Member) *Entry {
 	if !s.rows.Get(entryRow(offset), e) || s.seen(e).Body == "" && !e.Said.Deleted || e.Said.Edits != 0 {
 		return nil
 	}
-	if !s.may(by, Ordinary) && e.Said.From != s.in.User {
+	if !s.in.Backend && e.Said.From != s.in.User && (by.role() == NoRole || offset < s.floor()) {
 		return nil
 	}
 	return e
@@ -81,6 +81,7 @@ func (s *step) change(of *Entry, by *Member, m *wire.RoomMessage) Reply {
 	present(of.Said, m)
 	s.head.Bytes += of.size()
 	of.Changed = s.head.Offset + 1
+	s.out.Withheld = s.sinceJoin() && (m.Edits < s.head.Joined || s.settings.Enter == "everyone")
 	s.put(entryRow(of.Said.Offset), of)
 	r := s.write(&wire.RoomMessage{ClientId: m.ClientId, Edits: m.Edits}, by, of.Only != "")
 	told := &s.out.Said

@@ -43,6 +43,9 @@ type Head struct {
 	Ended         int64                  `protobuf:"varint,10,opt,name=ended,proto3" json:"ended,omitempty"`              // Unix ms; then there is nothing else but due
 	Ver           uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                  // the entry that changed settings or document last
 	Owner         string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`               // "": the application
+	Joined        uint64                 `protobuf:"varint,17,opt,name=joined,proto3" json:"joined,omitempty"`            // the last entry that made somebody a member
+	Asking        uint32                 `protobuf:"varint,18,opt,name=asking,proto3" json:"asking,omitempty"`            // users who ask to join
+	Telling       string                 `protobuf:"bytes,19,opt,name=telling,proto3" json:"telling,omitempty"`           // members from this id on have yet to be told that the room was closed, or opened
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -189,6 +192,27 @@ func (x *Head) GetOwner() string {
 	return ""
 }
 
+func (x *Head) GetJoined() uint64 {
+	if x != nil {
+		return x.Joined
+	}
+	return 0
+}
+
+func (x *Head) GetAsking() uint32 {
+	if x != nil {
+		return x.Asking
+	}
+	return 0
+}
+
+func (x *Head) GetTelling() string {
+	if x != nil {
+		return x.Telling
+	}
+	return ""
+}
+
 // Member is somebody who belongs to the room, or did: who has left goes on to have written what is there.
 type Member struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -206,6 +230,10 @@ type Member struct {
 	Asked         bool                   `protobuf:"varint,14,opt,name=asked,proto3" json:"asked,omitempty"`                               // blocks is known
 	BannedUntil   int64                  `protobuf:"varint,7,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"` // Unix ms
 	Named         uint64                 `protobuf:"varint,15,opt,name=named,proto3" json:"named,omitempty"`                               // the last entry that says what has become of it; that names the one before
+	MutedUntil    int64                  `protobuf:"varint,16,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`   // Unix ms
+	Asking        bool                   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                             // to join
+	Entries       uint64                 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                           // that it has written, …
+	Skip          uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                 // … and the last of them whose number is round: see Entry
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -338,6 +366,34 @@ func (x *Member) GetNamed() uint64 {
 	return 0
 }
 
+func (x *Member) GetMutedUntil() int64 {
+	if x != nil {
+		return x.MutedUntil
+	}
+	return 0
+}
+
+func (x *Member) GetAsking() bool {
+	if x != nil {
+		return x.Asking
+	}
+	return false
+}
+
+func (x *Member) GetEntries() uint64 {
+	if x != nil {
+		return x.Entries
+	}
+	return 0
+}
+
+func (x *Member) GetSkip() uint64 {
+	if x != nil {
+		return x.Skip
+	}
+	return 0
+}
+
 // Entry is an entry of the log. Its room and offset are those of its row.
 type Entry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -347,6 +403,7 @@ type Entry struct {
 	Only          string                 `protobuf:"bytes,3,opt,name=only,proto3" json:"only,omitempty"`           // nobody else sees it: the other one has blocked who wrote it
 	Changed       uint64                 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`    // the last entry that edits or deletes it
 	Named         []uint64               `protobuf:"varint,6,rep,packed,name=named,proto3" json:"named,omitempty"` // for each member whose role changes here, the entry before in which it did
+	Skip          uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`          // an entry further back of whom it is from, so that long ways are few steps
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -421,6 +478,13 @@ func (x *Entry) GetNamed() []uint64 {
 		return x.Named
 	}
 	return nil
+}
+
+func (x *Entry) GetSkip() uint64 {
+	if x != nil {
+		return x.Skip
+	}
+	return 0
 }
 
 // Sent says which entry a client id has become.
@@ -664,7 +728,7 @@ var File_actors_chat_chat_proto protoreflect.FileDescriptor
 
 const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xee\x02\n" +
+	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xb8\x03\n" +
 	"\x04Head\x12\x12\n" +
 	"\x04made\x18\x01 \x01(\x03R\x04made\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x14\n" +
@@ -684,7 +748,10 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x05ended\x18\n" +
 	" \x01(\x03R\x05ended\x12\x10\n" +
 	"\x03ver\x18\x10 \x01(\x04R\x03ver\x12\x14\n" +
-	"\x05owner\x18\r \x01(\tR\x05owner\"\xd3\x02\n" +
+	"\x05owner\x18\r \x01(\tR\x05owner\x12\x16\n" +
+	"\x06joined\x18\x11 \x01(\x04R\x06joined\x12\x16\n" +
+	"\x06asking\x18\x12 \x01(\rR\x06asking\x12\x18\n" +
+	"\atelling\x18\x13 \x01(\tR\atelling\"\xba\x03\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x12\n" +
@@ -701,14 +768,20 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x06blocks\x18\r \x01(\bR\x06blocks\x12\x14\n" +
 	"\x05asked\x18\x0e \x01(\bR\x05asked\x12!\n" +
 	"\fbanned_until\x18\a \x01(\x03R\vbannedUntil\x12\x14\n" +
-	"\x05named\x18\x0f \x01(\x04R\x05named\"\xa1\x01\n" +
+	"\x05named\x18\x0f \x01(\x04R\x05named\x12\x1f\n" +
+	"\vmuted_until\x18\x10 \x01(\x03R\n" +
+	"mutedUntil\x12\x16\n" +
+	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x18\n" +
+	"\aentries\x18\x12 \x01(\x04R\aentries\x12\x12\n" +
+	"\x04skip\x18\x13 \x01(\x04R\x04skip\"\xb5\x01\n" +
 	"\x05Entry\x12*\n" +
 	"\x04said\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\x04said\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\x12\x10\n" +
 	"\x03own\x18\x04 \x01(\x04R\x03own\x12\x12\n" +
 	"\x04only\x18\x03 \x01(\tR\x04only\x12\x18\n" +
 	"\achanged\x18\x05 \x01(\x04R\achanged\x12\x14\n" +
-	"\x05named\x18\x06 \x03(\x04R\x05named\"F\n" +
+	"\x05named\x18\x06 \x03(\x04R\x05named\x12\x12\n" +
+	"\x04skip\x18\a \x01(\x04R\x04skip\"F\n" +
 	"\x04Sent\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +

@@ -4,11 +4,13 @@ import "time"
 
 // Limits of a room.
 const (
-	MaxMembers = 10_000
+	MaxMembers = 10_000 // unless the application says otherwise
+	maxAsking  = 1000
+	large      = 1000 // members, above which those who only follow are not sent each entry
 	MaxPage    = 100
 	all        = 100       // members whom one that is no moderator can mention at once
 	page       = 50        // entries of a page, if the client does not say
-	pageBytes  = 256 << 10 // of bodies, about
+	pageBytes  = 256 << 10 // about
 	pageScan   = 1000      // rows that are read for a page, at most
 
 	pageMembers = 100

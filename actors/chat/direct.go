@@ -13,12 +13,29 @@ import (
 // two reports that a room is one that two users have for themselves. Its id follows from theirs.
 func (r *Room) two() bool { return strings.HasPrefix(r.id, wire.DirectKind+":") }
 
-// pair makes the room of the caller and another user.
-func (s *step) pair(other string) {
-	s.head.Made = s.now
-	s.put(settingsRow(), s.settings)
-	members := s.become([]string{s.in.User, other}, Ordinary, 0)
-	s.add(&wire.RoomMessage{Members: members}, &Member{})
+// fixed is the refusal of all that would change who belongs to a room of two.
+func fixed() Reply { return refuse(core.Denied, "this room is for two users") }
+
+// pair makes the room of the caller and another user, or makes it whole again after one of them was erased. The
+// message waits for what their lists say.
+func (s *step) pair(other string) Reply {
+	if s.in.Waited {
+		return tooMany()
+	}
+	if !s.made() {
+		s.begin(nil)
+	}
+	for _, two := range [][2]string{{s.in.User, other}, {other, s.in.User}} {
+		m := s.member(two[0])
+		m.Other, m.Asked = two[1], false
+		if m.role() != NoRole {
+			s.put(memberRow(two[0]), m)
+			s.tellList(two[0], m)
+		}
+	}
+	s.log(s.become([]string{s.in.User, other}, Ordinary, 0))
+	s.out.Wait = true
+	return Reply{}
 }
 
 // unheard is whoever has blocked the author of a message; wait: that is not known yet.
@@ -27,7 +44,7 @@ func (s *step) unheard(by *Member) (blocked, wait bool) {
 		return false, false
 	}
 	other := s.member(by.Other)
-	return other.Blocks, !other.Asked
+	return other.Blocks, !other.Asked && other.role() != NoRole
 }
 
 // hide writes an entry that nobody but its author sees. It counts for nobody.
@@ -46,8 +63,12 @@ func blank(m *wire.RoomMessage) *wire.RoomMessage {
 
 // seen is what the caller may see of an entry.
 func (s *step) seen(e *Entry) *wire.RoomMessage {
-	if e.Only != "" && e.Only != s.in.User && !(s.in.Backend && s.in.User == "") {
+	hidden := e.Only != "" && e.Only != s.in.User && s.in.User != ""
+	if hidden || e.Said.Edits != 0 && e.Said.Edits < s.floor() {
 		return blank(e.Said)
+	}
+	if d := e.Said.RoomChange.GetDocument(); d != nil {
+		s.visible(d, s.member(s.in.User).role())
 	}
 	return e.Said
 }

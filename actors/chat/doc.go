@@ -28,7 +28,9 @@
 //	send.go, change.go      what is said, edited and deleted
 //	history.go, trim.go     read again, and not kept any more
 //	cast.go                 what is only shown
-//	member.go               who belongs to it, and may do what
+//	member.go, rights.go    who belongs to it, and may do what
+//	join.go, moderate.go    how that changes: by users themselves, and by others
+//	set.go, forget.go       settings and document; users who are erased
 //	read.go, list.go        how far members have read; a user's conversations
 //	direct.go, tell.go      rooms of two; what rooms and lists tell each other
 //	rows.go, chat.proto     what is stored

@@ -13,9 +13,6 @@ import (
 // A room that has ended keeps its head alone, so that nobody makes another one under its id while what was sent to it may still come.
 const takenFor = idAge + time.Hour
 
-// endAtOnce is how many members a room that ends lets go in one step.
-const endAtOnce = 500
-
 // end ends the room, for good. Who asks again finds it ended.
 func (s *step) end() Reply {
 	me := s.member(s.in.User)
@@ -35,7 +32,7 @@ func (s *step) end() Reply {
 	})
 	s.wakeAt(0)
 	s.empty()
-	s.head.Ended = s.now
+	s.head.Ended, s.out.Narrowed = s.now, true
 	s.put(settingsRow(), nil)
 	s.put(documentRow(), nil)
 	s.out.Puts = append(s.out.Puts, core.Put{Row: entryRow(0), Through: math.MaxUint64})
@@ -47,18 +44,17 @@ func (s *step) end() Reply {
 func (r *Room) empty() {
 	generation := r.head.Generation
 	proto.Reset(&r.head)
-	r.head.Generation, r.settings = generation, &wire.RoomSettings{}
+	r.head.Generation, r.settings, r.shown = generation, &wire.RoomSettings{}, nil
 }
 
-// letGo drops members of a room that has ended, and tells their lists. Those whose rows were not stored yet it finds the next time, so it
-// goes on until there are none. Then the id waits to be free.
+// letGo drops members of a room that has ended, and tells their lists. When there are none the id waits to be free.
 func (s *step) letGo() {
 	n := 0
 	s.rows.Each(memberRow(""), memberRow("\xff"), func(at core.Row, _ func(proto.Message)) bool {
 		s.put(at, nil)
 		s.tell(at.ID, &Told{What: &Told_Member{Member: false}, Ended: true})
 		n++
-		return n < endAtOnce
+		return n < tellAtOnce
 	})
 	switch free := s.head.Ended + takenFor.Milliseconds(); {
 	case n > 0:

@@ -20,7 +20,7 @@ func TestEnd(t *testing.T) {
 	w.create("bob", "max")
 	w.add("ann", "moderator", "max")
 	w.set("ann", &wire.RoomSet{Settings: &wire.RoomSettings{Send: "everyone"}, Document: &wire.RoomDocument{Public: `{}`}})
-	for i := range 2 * endAtOnce {
+	for i := range 2 * tellAtOnce {
 		w.add("ann", "", fmt.Sprint("u", i))
 	}
 	w.quit("bob")
@@ -42,14 +42,14 @@ func TestEnd(t *testing.T) {
 	}
 	told := map[string]bool{}
 	for _, out := range append(did, w.pass(time.Minute)...) {
-		if len(out.Tells) > endAtOnce {
+		if len(out.Tells) > tellAtOnce {
 			t.Errorf("%d users are told at once", len(out.Tells))
 		}
 		for _, to := range out.Tells {
 			told[to.To.User] = !to.What.GetMember() && to.What.Ended
 		}
 	}
-	if len(told) != 2*endAtOnce+4 || !told["bob"] || !told["zoe"] {
+	if len(told) != 2*tellAtOnce+4 || !told["bob"] || !told["zoe"] {
 		t.Errorf("%d users were told", len(told))
 	}
 	for at := range w.rows {

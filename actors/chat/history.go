@@ -11,10 +11,13 @@ import (
 
 // history reads a page of the log.
 func (s *step) history(m *wire.History) Reply {
-	if !s.made() || !s.may(s.member(s.in.User), Ordinary) {
+	if !s.reads(s.member(s.in.User)) {
 		return s.unknown()
 	}
-	p := &wire.HistoryReply{Room: s.id, Epoch: wire.EpochWord(s.Epoch()), Head: s.head.Offset, Began: s.head.Began, First: s.head.First}
+	p := &wire.HistoryReply{
+		Room: s.id, Epoch: wire.EpochWord(s.Epoch()), Head: s.head.Offset, Began: s.head.Began,
+		First: max(s.head.First, s.floor()),
+	}
 	limit := min(int(cmp.Or(m.Limit, page)), MaxPage)
 	if m.After != nil {
 		s.after(p, *m.After, limit)
@@ -24,33 +27,36 @@ func (s *step) history(m *wire.History) Reply {
 	return Reply{Wire: &wire.Reply{Body: &wire.Reply_History{History: p}}}
 }
 
+// weight is how many bytes of a page an entry takes, about.
+func weight(m *wire.RoomMessage) int { return proto.Size(m) + 32*len(m.Members) }
+
 // after reads forward.
 func (s *step) after(p *wire.HistoryReply, offset uint64, limit int) {
-	p.From = max(offset+1, s.head.First)
+	p.From = max(min(offset, forever)+1, p.First)
 	p.To = p.From - 1
 	size := 0
 	s.entries(p.From, s.head.Offset, func(m *wire.RoomMessage) bool {
 		p.Messages, p.To = append(p.Messages, m), m.Offset
-		size += len(m.Body)
-		return len(p.Messages) < limit && size < pageBytes
+		size += weight(m)
+		return len(p.Messages) < limit && size < pageBytes/max(s.in.Pages, 1)
 	})
 	p.More = p.To < s.head.Offset
 }
 
 // before reads backward.
 func (s *step) before(p *wire.HistoryReply, offset uint64, limit int) {
-	p.From, p.To = max(offset-min(offset, uint64(limit)), s.head.First), offset-1
+	p.From, p.To = max(offset-min(offset, uint64(limit)), p.First), offset-1
 	size := 0
 	s.entries(p.From, p.To, func(m *wire.RoomMessage) bool {
 		p.Messages = append(p.Messages, m)
-		size += len(m.Body)
+		size += weight(m)
 		return true
 	})
 	for ; size > pageBytes && len(p.Messages) > 1; p.Messages = p.Messages[1:] {
-		size -= len(p.Messages[0].Body)
+		size -= weight(p.Messages[0])
 		p.From = p.Messages[1].Offset
 	}
-	p.More = p.From > s.head.First
+	p.More = p.From > p.First
 }
 
 // entries visits those of a range, both ends included.

@@ -24,6 +24,17 @@ const (
 // MaxConversations is how many a user has at most.
 const MaxConversations = 1000
 
+// Full reports that a list has no room for another conversation.
+func Full(rows core.Rows) bool {
+	n := 0
+	rows.Each(keptRow(""), keptRow("\xff"), func(core.Row, func(proto.Message)) bool { n++; return true })
+	return n >= MaxConversations
+}
+
+func tooMany() Reply {
+	return refuse(core.Limit, "a user has at most %d conversations", MaxConversations)
+}
+
 // RestoreList makes a list of conversations. It holds nothing in memory.
 func RestoreList(user string, _ core.Rows, _ uint64) Actor { return &List{user: user} }
 
@@ -76,10 +87,9 @@ func (l *List) told(now time.Time, in *Input, rows core.Rows, out *Output) Reply
 		out.Puts = append(out.Puts, left)
 		if known {
 			out.Puts = append(out.Puts, core.Put{Row: at})
-			out.Alone = &wire.Push{Conversations: []*wire.Conversation{{Room: in.From, Gone: true}}}
 		}
-	case len(l.all(rows)) >= MaxConversations:
-		return refuse(core.Limit, "a user has at most %d conversations", MaxConversations)
+	case Full(rows):
+		return tooMany()
 	default:
 		k.Since, k.Settings = now.UnixMilli(), &wire.ConversationSettings{}
 		out.Puts = append(out.Puts, core.Put{Row: at, Value: k}, core.Put{Row: leftRow(in.From)})

@@ -1,8 +1,12 @@
 package chat
 
 import (
+	"cmp"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
 	"muster/clients/wire"
 )
 
@@ -10,58 +14,75 @@ import (
 func (s *step) create(m *wire.RoomCreate) Reply {
 	switch {
 	case s.made():
-		return s.created(s.member(s.in.User).role())
+		return s.created()
 	case s.head.Ended != 0:
 		return s.unknown()
+	case s.unwilling(s.in.User):
+		return tooMany()
+	}
+	var owner []string
+	if s.in.User != "" {
+		owner = []string{s.in.User}
 	}
 	others := slices.DeleteFunc(unique(m.Members), func(user string) bool { return user == s.in.User })
-	s.head.Made = s.now
-	s.apply(m.Settings)
-	s.put(settingsRow(), s.settings)
-	var members []*wire.MemberChange
-	as := NoRole
-	if s.in.User != "" {
-		as, members = Owner, s.become([]string{s.in.User}, Owner, 0)
+	s.begin(m.Settings)
+	if over := s.fits(len(owner) + len(others)); over.Code != core.OK {
+		s.empty()
+		s.out.Puts = nil
+		return over
 	}
-	members = append(members, s.become(others, Ordinary, 0)...)
+	members := append(s.become(owner, Owner, 0), s.become(slices.DeleteFunc(others, s.unwilling), Ordinary, 0)...)
 	s.add(&wire.RoomMessage{Members: members}, &Member{})
-	return s.created(as)
+	return s.created()
 }
 
-func (s *step) created(as Role) Reply {
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomCreate{RoomCreate: s.state(as)}}}
+// begin gives a new room the settings of its kind, and then those that were asked for.
+func (s *step) begin(asked *wire.RoomSettings) {
+	s.head.Made = s.now
+	proto.Merge(s.settings, s.in.Defaults)
+	s.apply(asked)
 }
 
-// apply takes over what settings say. What they leave out stays.
-func (s *step) apply(m *wire.RoomSettings) {
-	if m.GetJoin() != "" {
-		s.settings.Join = m.Join
+func (s *step) created() Reply {
+	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomCreate{RoomCreate: s.state()}}}
+}
+
+// apply takes over what settings say, and returns that. Only the application has a room be larger than its kind is.
+func (s *step) apply(m *wire.RoomSettings) *wire.RoomSettings {
+	if m = proto.CloneOf(m); m != nil && !s.in.Backend {
+		atMost(m.KeepMs, s.in.Defaults.GetKeepMs(), uint64(keepFor.Milliseconds()))
+		atMost(m.KeepBytes, s.in.Defaults.GetKeepBytes(), keepBytes)
+		atMost(m.MaxMembers, s.in.Defaults.GetMaxMembers(), MaxMembers)
 	}
-	if m.GetSend() != "" {
-		s.settings.Send = m.Send
+	proto.Merge(s.settings, m)
+	s.put(settingsRow(), s.settings)
+	return m
+}
+
+func atMost[N uint32 | uint64](asked *N, ofKind, usual N) {
+	if asked != nil {
+		*asked = min(*asked, cmp.Or(ofKind, usual))
 	}
-	if m.GetClosed() != s.settings.GetClosed() && m != nil && m.Closed != nil {
-		s.settings.Closed = m.Closed
-	}
-	if m != nil && m.SlowMs != nil {
-		s.settings.SlowMs = m.SlowMs
-	}
-	s.keep(m)
 }
 
 // get answers with the room as the caller may know it.
 func (s *step) get() Reply {
-	m := s.member(s.in.User)
-	if !s.made() || !s.may(m, Ordinary) {
+	if me := s.member(s.in.User); !s.writes(me) && !(s.made() && s.invited() && me.BannedUntil <= s.now) {
 		return s.unknown()
 	}
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomGet{RoomGet: s.state(m.role())}}}
+	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomGet{RoomGet: s.state()}}}
 }
 
-// state is the room as somebody with a role knows it.
-func (s *step) state(as Role) *wire.RoomState {
-	return &wire.RoomState{
-		Room: s.id, Epoch: wire.EpochWord(s.Epoch()), Head: s.head.Offset, Count: s.head.Count, Members: s.head.Members,
-		Role: as.word(), Settings: s.settings, Began: s.head.Began, Ver: s.head.Ver, Document: s.document(as),
+// state is the room as the caller knows it.
+func (s *step) state() *wire.RoomState {
+	me := s.member(s.in.User)
+	r := &wire.RoomState{
+		Room: s.id, Members: s.head.Members, Role: me.role().word(), Settings: s.settings,
+		Document: s.document(me.role()), Asking: me.Asking, MutedUntil: s.ahead(me.MutedUntil),
 	}
+	if s.reads(me) {
+		r.Epoch, r.Began = wire.EpochWord(s.Epoch()), s.head.Began
+		r.Head, r.Count, r.Ver = s.head.Offset, s.head.Count, s.head.Ver
+	}
+	return r
 }

@@ -30,7 +30,7 @@ func TestWhoChangesMembers(t *testing.T) {
 		{"a moderator bans the owner", func(w *world) Reply { return w.remove("max", true, "ann") }, core.Denied},
 		{"the owner removes a moderator", func(w *world) Reply { return w.remove("ann", false, "max") }, core.OK},
 		{"the application removes the owner", func(w *world) Reply { return w.remove("", false, "ann") }, core.OK},
-		{"the owner quits", func(w *world) Reply { return w.quit("ann") }, core.Denied},
+		{"the owner quits", func(w *world) Reply { return w.quit("ann") }, core.OK},
 		{"a moderator quits", func(w *world) Reply { return w.quit("max") }, core.OK},
 		{"a stranger quits", func(w *world) Reply { return w.quit("zoe") }, core.NotFound},
 		{"a stranger joins", func(w *world) Reply { return w.join("zoe") }, core.NotFound},

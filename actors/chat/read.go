@@ -7,38 +7,49 @@ import (
 	"muster/clients/wire"
 )
 
-// read moves the position up to which a member has read. It is told to the member's other devices.
+// read moves the position up to which a member has read.
 func (s *step) read(m *wire.Read) Reply {
 	by := s.member(s.in.User)
 	if !s.made() || by.role() == NoRole {
 		return s.unknown()
 	}
-	if to := max(min(m.Offset, s.head.Offset), s.head.First-1); to > by.Read { // what is not kept cannot be read any more
-		s.readTo(by, to)
-		s.putLazy(memberRow(s.in.User), by)
-		s.out.Alone = &wire.Push{Conversations: []*wire.Conversation{s.conversation(by, s.rows)}}
+	if s.readTo(by, m.Offset) {
+		s.put(memberRow(s.in.User), by)
+		s.tellRead(by)
 	}
 	return Reply{Wire: &wire.Reply{Body: &wire.Reply_Read{Read: s.conversation(by, s.rows)}}}
 }
 
-// readTo notes how many messages there had been up to an entry, and how many of them were the member's own. Its later ones, which are few,
-// lead back to there.
-func (s *step) readTo(by *Member, to uint64) {
+// tellRead tells all of the caller's devices how far it has read.
+func (s *step) tellRead(by *Member) { s.out.Read = s.conversation(by, s.rows) }
+
+// skipEvery is how many entries of one author lie between those that Entry.Skip leads to.
+const skipEvery = 512
+
+// readTo notes how many messages there had been up to an entry, and how many of them were the member's own: its later
+// ones lead back to there. false: it had read as far.
+func (s *step) readTo(by *Member, to uint64) bool {
+	if to = max(min(to, s.head.Offset), s.head.First-1); to <= by.Read { // what is not kept cannot be read any more
+		return false
+	}
 	e, own := &Entry{}, by.Sent
 	by.Read, by.ReadCount = to, s.head.Trimmed
-	if s.rows.Get(entryRow(to), e) {
+	if to == s.head.Offset {
+		by.ReadCount = s.head.Count
+	} else if s.rows.Get(entryRow(to), e) {
 		by.ReadCount = e.Said.Count
 	}
-	for at := by.Last; at > to; at = e.Before {
-		if e = new(Entry); !s.rows.Get(entryRow(at), e) {
-			break
-		}
+	for at := by.Last; at > to && s.rows.Get(entryRow(at), e); {
 		if own = e.Own; e.counts() {
 			own--
+		}
+		if at = e.Before; e.Skip > to {
+			at = e.Skip
 		}
 	}
 	by.ReadSent = own
 	by.Mentions = slices.DeleteFunc(by.Mentions, func(at uint64) bool { return at <= to })
+	return true
 }
 
 // noteMentions has those whom the last message mentions know where it is. What mentions all stands with its author, too: one that a member
@@ -79,13 +90,13 @@ func (r *Room) mentions(by *Member) (n uint64) {
 
 // counts reports that an entry is a message that others have to read.
 func (e *Entry) counts() bool {
-	return e.Only == "" && len(e.Said.Members) == 0 && e.Said.Edits == 0 && e.Said.RoomChange == nil
+	return e.Only == "" && e.Said.Edits == 0 && (e.Said.Body != "" || e.Said.Deleted)
 }
 
 // Conversation is the room as a user sees it in a list.
 func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
 	by := &Member{}
-	if !r.made() || !rows.Get(memberRow(user), by) || by.role() == NoRole {
+	if !r.made() || r.settings.GetClosed() || !rows.Get(memberRow(user), by) || by.role() == NoRole {
 		return &wire.Conversation{Room: r.id, Gone: true}
 	}
 	return r.conversation(by, rows)
@@ -93,14 +104,28 @@ func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
 
 func (r *Room) conversation(by *Member, rows core.Rows) *wire.Conversation {
 	c := &wire.Conversation{
-		Room: r.id, User: by.Other, Epoch: wire.EpochWord(r.Epoch()), Head: r.head.Offset, At: uint64(r.head.At), Read: by.Read,
-		Unread: r.head.Count - by.ReadCount - (by.Sent - by.ReadSent),
+		Room: r.id, User: by.Other, Epoch: wire.EpochWord(r.Epoch()), Head: r.head.Offset, At: uint64(r.head.At),
+		Read: by.Read, Unread: r.head.Count - by.ReadCount - (by.Sent - by.ReadSent), Mentions: r.mentions(by),
+		Large: r.Large(),
 	}
-	c.Mentions = r.mentions(by)
-	last := &Entry{}
-	if r.head.Last != 0 && rows.Get(entryRow(r.head.Last), last) {
-		m := last.Said
-		c.Last = &wire.RoomMessage{Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Count: m.Count, Preview: m.Preview, Deleted: m.Deleted}
+	if r.head.Last >= max(r.since(by), r.head.First) {
+		c.Last = r.lastMessage(rows)
 	}
 	return c
+}
+
+// lastMessage is what lists show of the room.
+func (r *Room) lastMessage(rows core.Rows) *wire.RoomMessage {
+	if r.shown.GetOffset() != r.head.Last {
+		if e := new(Entry); rows.Get(entryRow(r.head.Last), e) {
+			r.show(e.Said)
+		}
+	}
+	return r.shown
+}
+
+func (r *Room) show(m *wire.RoomMessage) {
+	r.shown = &wire.RoomMessage{
+		Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Count: m.Count, Preview: m.Preview, Deleted: m.Deleted,
+	}
 }

@@ -14,6 +14,7 @@ type Room struct {
 	id       string
 	head     Head // not made: there is no such room
 	settings *wire.RoomSettings
+	shown    *wire.RoomMessage // the last message without its body; nil: not read yet. It is never changed
 	idle
 }
 
@@ -38,6 +39,9 @@ func Restore(id string, rows core.Rows, generation uint64) *Room {
 }
 
 func (r *Room) made() bool { return r.head.Made != 0 }
+
+// Large reports that those who only follow the room are not sent each entry.
+func (r *Room) Large() bool { return r.head.Members > large }
 
 // Epoch names the log, of which there is another after some of its history was lost, or when the room was made anew. A later one is greater.
 func (r *Room) Epoch() uint64 { return uint64(r.head.Made)<<16 | r.head.Generation&0xffff }
@@ -70,6 +74,8 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 		out.Reply = s.addMembers(m.RoomAdd)
 	case *wire.Command_RoomRemove:
 		out.Reply = s.removeMembers(m.RoomRemove)
+	case *wire.Command_RoomMute:
+		out.Reply = s.mute(m.RoomMute)
 	case *wire.Command_RoomEnd:
 		out.Reply = s.end()
 	case *wire.Command_RoomMembers:
@@ -107,16 +113,15 @@ type step struct {
 	rows core.Rows
 	out  *Output
 
-	named []uint64 // for the next entry
+	named  []uint64           // for the next entry
+	people map[string]*Member // as this step has read and changed them
 }
 
 func (s *step) put(at core.Row, v proto.Message) {
 	s.out.Puts = append(s.out.Puts, core.Put{Row: at, Value: v})
-}
-
-// putLazy is put for what a crash may take back.
-func (s *step) putLazy(at core.Row, v proto.Message) {
-	s.out.Puts = append(s.out.Puts, core.Put{Row: at, Value: v, Lazy: true})
+	if e, ok := v.(*Entry); ok && at.Offset == s.head.Last {
+		s.show(e.Said)
+	}
 }
 
 // add appends an entry of somebody to the log, and writes the head. What is stored is what members are told.
@@ -124,9 +129,12 @@ func (s *step) add(m *wire.RoomMessage, by *Member) *Entry {
 	s.head.Offset++
 	s.head.At, s.head.First = s.now, max(s.head.First, 1)
 	m.Room, m.Offset, m.From, m.At, m.Count = s.id, s.head.Offset, s.in.User, uint64(s.now), s.head.Count
-	e := &Entry{Said: m, Before: by.Last, Own: by.Sent, Named: s.named}
+	e := &Entry{Said: m, Before: by.Last, Own: by.Sent, Named: s.named, Skip: by.Skip}
 	s.named = nil
 	by.Last = m.Offset
+	if by.Entries++; by.Entries%skipEvery == 0 {
+		by.Skip = m.Offset
+	}
 	s.put(entryRow(m.Offset), e)
 	if s.head.Bytes += e.size(); s.head.Due == 0 {
 		s.wakeAt(s.ends(s.now))

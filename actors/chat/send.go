@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -16,12 +17,10 @@ func idTime(id ID) int64 { return int64(binary.BigEndian.Uint64(id[:8]) >> 16) }
 
 // send writes a message. The same client id is the same message.
 func (s *step) send(m *wire.Send) Reply {
-	if !s.made() && s.two() && m.User != "" && s.in.User != "" {
-		s.pair(m.User)
-		s.out.Wait = true
-		return Reply{}
-	}
 	by := s.member(s.in.User)
+	if other := cmp.Or(m.User, by.Other); other != "" && s.head.Members < 2 {
+		return s.pair(other)
+	}
 	if !s.writes(by) {
 		return s.unknown()
 	}
@@ -36,6 +35,7 @@ func (s *step) send(m *wire.Send) Reply {
 		s.out.Wait = true
 		return Reply{}
 	}
+	moved := m.Read != 0 && by.role() != NoRole && s.readTo(by, m.Read)
 	if by.At = s.now; !blocked {
 		s.head.Count, s.head.Last, by.Sent = s.head.Count+1, s.head.Offset+1, by.Sent+1
 	}
@@ -45,6 +45,9 @@ func (s *step) send(m *wire.Send) Reply {
 	}, by, blocked)
 	if !blocked {
 		s.noteMentions(mentions, by)
+	}
+	if moved {
+		s.tellRead(by)
 	}
 	s.trimBeside()
 	return r
@@ -61,11 +64,6 @@ func (s *step) mentioned(users []string) (members []string) {
 		}
 	}
 	return members
-}
-
-// writes reports that the caller may know that there is a room to write into.
-func (s *step) writes(by *Member) bool {
-	return s.made() && (s.may(by, Ordinary) || s.settings.Send == "everyone")
 }
 
 // again answers what came before under its client id, or is too old for anybody to know; false: it is new.
@@ -91,7 +89,7 @@ func (s *step) sign(by *Member) {
 		return
 	}
 	if by.Last == 0 && by.Named == 0 {
-		s.tell(s.in.User, &Told{What: &Told_Member{Member: false}})
+		s.tellList(s.in.User, by)
 	}
 	s.put(memberRow(s.in.User), by)
 }
@@ -127,17 +125,6 @@ func (s *step) maySend(m *wire.Send, by *Member) Reply {
 		refused := refuse(core.Slow, "the next message may come in %d ms", wait)
 		refused.WaitMs = max(wait, 1000) // clients take less for a limit of the connection, which holds up all they send
 		return refused
-	}
-	return Reply{}
-}
-
-// mayWrite says why nothing can be written or edited now.
-func (s *step) mayWrite(by *Member) Reply {
-	switch {
-	case s.settings.GetClosed():
-		return refuse(core.Denied, "the room is closed")
-	case s.settings.Send == "moderators" && !s.may(by, Moderator):
-		return refuse(core.Denied, "only moderators write here")
 	}
 	return Reply{}
 }

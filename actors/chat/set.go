@@ -56,11 +56,11 @@ func (s *step) set(m *wire.RoomSet) Reply {
 	case m.Settings != nil && !s.may(me, Owner):
 		return refuse(core.Denied, "only the owner changes settings")
 	case m.IfVer != 0 && m.IfVer != s.head.Ver:
-		r := s.hasSet(me.role())
+		r := s.hasSet()
 		r.Code, r.Message = core.Conflict, "the room was changed meanwhile"
 		return r
 	}
-	told := &wire.RoomChange{Settings: m.Settings}
+	told := &wire.RoomChange{}
 	if m.Document != nil {
 		all := &wire.RoomDocument{}
 		s.rows.Get(documentRow(), all)
@@ -71,13 +71,13 @@ func (s *step) set(m *wire.RoomSet) Reply {
 		told.Document = &wire.RoomDocument{Public: m.Document.Public, Members: m.Document.Members}
 	}
 	if m.Settings != nil {
-		s.apply(m.Settings)
-		s.put(settingsRow(), s.settings)
+		told.Settings = s.changeSettings(m.Settings)
 	}
+	s.out.Withheld = m.Document.GetMembers() != "" && (s.settings.Enter == "everyone" || s.out.Narrowed)
 	s.head.Ver = s.head.Offset + 1
 	s.sign(me)
 	s.add(&wire.RoomMessage{RoomChange: told}, me)
-	r := s.hasSet(me.role())
+	r := s.hasSet()
 	for _, p := range s.out.Puts {
 		if d, ok := p.Value.(*wire.RoomDocument); ok { // which the rows do not show yet
 			r.Wire.GetRoomSet().Document = s.visible(proto.CloneOf(d), me.role())
@@ -86,8 +86,23 @@ func (s *step) set(m *wire.RoomSet) Reply {
 	return r
 }
 
-func (s *step) hasSet(as Role) Reply {
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomSet{RoomSet: s.state(as)}}}
+// changeSettings is apply for a room that is in use.
+func (s *step) changeSettings(m *wire.RoomSettings) *wire.RoomSettings {
+	closed := s.settings.GetClosed()
+	m = s.apply(m)
+	s.out.Narrowed = m.Enter != ""
+	if m.KeepMs != nil || m.KeepBytes != nil {
+		s.wakeAt(s.now + 1)
+	}
+	if closed != s.settings.GetClosed() {
+		s.head.Telling = "\x00"
+		s.tellAll()
+	}
+	return m
+}
+
+func (s *step) hasSet() Reply {
+	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomSet{RoomSet: s.state()}}}
 }
 
 // patch changes the parts of a document.

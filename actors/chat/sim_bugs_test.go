@@ -105,7 +105,7 @@ var defects = []injected.Bug{
 	defect("pages leave out an entry", "pages", bug{shown: func(r core.Rows) core.Rows { return short{r} }}),
 	defect("a room that nobody writes to keeps its log", "retention", bug{out: func(_ *Input, out *Output) { out.Due = 0 }}),
 	defect("entries go before their time", "retention", bug{shown: func(r core.Rows) core.Rows { return aged{r} }}),
-	defect("a member's own messages count as unread", "unread", bug{out: without(func(p core.Put) bool { return p.Kind == OfMember && !p.Lazy })}),
+	defect("a member's own messages count as unread", "unread", bug{out: without(func(p core.Put) bool { return p.Kind == OfMember })}),
 }
 
 // TestBugs shows that each turns its checker red.

@@ -7,7 +7,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
-	"muster/clients/wire"
 )
 
 // What a room keeps of its log if its settings do not say.
@@ -60,7 +59,7 @@ func (s *step) trimBeside() {
 	if !late && s.head.Bytes <= cmp.Or(s.settings.GetKeepBytes(), keepBytes) {
 		return
 	}
-	if next := s.trim(trimBeside); late {
+	if next := s.trim(trimBeside); late && s.head.Telling == "" {
 		s.wakeAt(max(next, s.now+time.Minute.Milliseconds()))
 	}
 }
@@ -75,6 +74,7 @@ func (s *step) due() {
 		return
 	}
 	s.wakeAt(s.trim(trimAtOnce))
+	s.tellAll()
 	s.put(headRow(), &s.head)
 }
 
@@ -84,23 +84,4 @@ func (s *step) wakeAt(at int64) {
 		s.out.NotDue = s.head.Due
 	}
 	s.head.Due, s.out.Due = at, at
-}
-
-// keep takes over how much of the log is to be kept. Only the application has more than usual kept.
-func (s *step) keep(m *wire.RoomSettings) {
-	usual := func(v, most uint64) *uint64 {
-		if !s.in.Backend {
-			v = min(v, most)
-		}
-		return &v
-	}
-	if m.GetKeepMs() != 0 {
-		s.settings.KeepMs = usual(*m.KeepMs, uint64(keepFor.Milliseconds()))
-	}
-	if m.GetKeepBytes() != 0 {
-		s.settings.KeepBytes = usual(*m.KeepBytes, keepBytes)
-	}
-	if m.GetKeepMs()+m.GetKeepBytes() != 0 && s.head.Due != 0 {
-		s.wakeAt(s.now + 1)
-	}
 }

@@ -14,7 +14,6 @@ type Row struct {
 type Put struct {
 	Row
 	Value   proto.Message
-	Lazy    bool   // written with the next proposal: nothing waits for it, and a crash may take it back. All puts of a step are, or none
 	Through uint64 // without a value: all numbered rows from this one to there go
 }
 
@@ -22,8 +21,7 @@ type Put struct {
 type Rows interface {
 	// Get reads a row as it is or, if a change of it is under way, will be. false: there is none.
 	Get(at Row, into proto.Message) bool
-	// Each visits the rows from one to another of the same kind, both included, in their order, until visit says no. Those that are not
-	// numbered it shows as they are committed.
-	// read is good until visit returns.
+	// Each visits the rows from one to another of the same kind, both included, in their order and as Get has them,
+	// until visit says no. read is good until visit returns.
 	Each(from, to Row, visit func(at Row, read func(into proto.Message)) bool)
 }

@@ -553,6 +553,7 @@ type Down struct {
 	//	*Down_Resight
 	//	*Down_Said
 	//	*Down_Following
+	//	*Down_Admission
 	Body          isDown_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -783,6 +784,15 @@ func (x *Down) GetFollowing() *Following {
 	return nil
 }
 
+func (x *Down) GetAdmission() *Admission {
+	if x != nil {
+		if x, ok := x.Body.(*Down_Admission); ok {
+			return x.Admission
+		}
+	}
+	return nil
+}
+
 type isDown_Body interface {
 	isDown_Body()
 }
@@ -855,6 +865,10 @@ type Down_Following struct {
 	Following *Following `protobuf:"bytes,26,opt,name=following,proto3,oneof"`
 }
 
+type Down_Admission struct {
+	Admission *Admission `protobuf:"bytes,27,opt,name=admission,proto3,oneof"`
+}
+
 func (*Down_Attached) isDown_Body() {}
 
 func (*Down_Acted) isDown_Body() {}
@@ -888,6 +902,8 @@ func (*Down_Resight) isDown_Body() {}
 func (*Down_Said) isDown_Body() {}
 
 func (*Down_Following) isDown_Body() {}
+
+func (*Down_Admission) isDown_Body() {}
 
 // Beat goes both ways on a link each second, outside any shard.
 type Beat struct {
@@ -1022,6 +1038,7 @@ type Attach struct {
 	Claims        []*Claim               `protobuf:"bytes,18,rep,name=claims,proto3" json:"claims,omitempty"`                                 // the session's own, when announced
 	Outbox        *OutboxPosition        `protobuf:"bytes,19,opt,name=outbox,proto3" json:"outbox,omitempty"`                                 // the device reads the outbox from after this; absent: it does not
 	AwayAfterMs   int64                  `protobuf:"varint,20,opt,name=away_after_ms,json=awayAfterMs,proto3" json:"away_after_ms,omitempty"` // with active_at 0: a device is away so long after its last input
+	GuestMs       int64                  `protobuf:"varint,21,opt,name=guest_ms,json=guestMs,proto3" json:"guest_ms,omitempty"`               // the user is erased so long after its last session; 0: never
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1192,6 +1209,13 @@ func (x *Attach) GetOutbox() *OutboxPosition {
 func (x *Attach) GetAwayAfterMs() int64 {
 	if x != nil {
 		return x.AwayAfterMs
+	}
+	return 0
+}
+
+func (x *Attach) GetGuestMs() int64 {
+	if x != nil {
+		return x.GuestMs
 	}
 	return 0
 }
@@ -1660,11 +1684,14 @@ type Act struct {
 	//	*Act_Regraph
 	//	*Act_Command
 	What          isAct_What `protobuf_oneof:"what"`
-	Id            []byte     `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`              // of command: its client_id, 16 bytes
-	List          bool       `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`         // command is for the user's list of conversations
-	Room          string     `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`          // command is for this room that lasts; user is who asks, "": the application
-	Naming        []string   `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`      // with erase: who else must forget the user, …
-	Messages      bool       `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"` // … and what it has said in rooms goes, too
+	Id            []byte     `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`               // of command: its client_id, 16 bytes
+	List          bool       `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`          // command is for the user's list of conversations
+	Room          string     `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`           // command is for this room that lasts; user is who asks, "": the application
+	Naming        []string   `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`       // with erase: who else must forget the user, …
+	Messages      bool       `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`  // … and what it has said in rooms goes, too
+	Unwilling     []string   `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"` // with room: whom command must not make members, as their shards have said, …
+	Friends       []string   `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`     // … and who has approved user as a contact
+	Pages         uint32     `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`        // with room: the answer is one of so many pages in a frame
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1918,6 +1945,27 @@ func (x *Act) GetMessages() bool {
 		return x.Messages
 	}
 	return false
+}
+
+func (x *Act) GetUnwilling() []string {
+	if x != nil {
+		return x.Unwilling
+	}
+	return nil
+}
+
+func (x *Act) GetFriends() []string {
+	if x != nil {
+		return x.Friends
+	}
+	return nil
+}
+
+func (x *Act) GetPages() uint32 {
+	if x != nil {
+		return x.Pages
+	}
+	return 0
 }
 
 type isAct_What interface {
@@ -6232,9 +6280,11 @@ type RoomSaid struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	Room          string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
-	Push          []byte                 `protobuf:"bytes,3,opt,name=push,proto3" json:"push,omitempty"`     // a wire.Push
-	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`     // only for this member; without a room from its list of conversations
-	Joined        string                 `protobuf:"bytes,5,opt,name=joined,proto3" json:"joined,omitempty"` // a room that the user belongs to now
+	Push          []byte                 `protobuf:"bytes,3,opt,name=push,proto3" json:"push,omitempty"`          // a wire.Push
+	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`          // only for this member; without a room from its list of conversations
+	Joined        string                 `protobuf:"bytes,5,opt,name=joined,proto3" json:"joined,omitempty"`      // a room that the user belongs to now
+	Large         bool                   `protobuf:"varint,6,opt,name=large,proto3" json:"large,omitempty"`       // those who only follow the room are told how it stands now and then instead
+	Withheld      bool                   `protobuf:"varint,7,opt,name=withheld,proto3" json:"withheld,omitempty"` // there is an entry that not all may see: everybody has to read the log
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6302,6 +6352,20 @@ func (x *RoomSaid) GetJoined() string {
 		return x.Joined
 	}
 	return ""
+}
+
+func (x *RoomSaid) GetLarge() bool {
+	if x != nil {
+		return x.Large
+	}
+	return false
+}
+
+func (x *RoomSaid) GetWithheld() bool {
+	if x != nil {
+		return x.Withheld
+	}
+	return false
 }
 
 // Follow asks to be told what is said in rooms that last, on behalf of a member. An edge asks for each user that it has.
@@ -6466,6 +6530,75 @@ func (x *Following) GetMessage() string {
 	return ""
 }
 
+// Admission says whose places in a room that lasts hold: after an announcement, and when that has changed.
+type Admission struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	Room          string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
+	Admitted      []string               `protobuf:"bytes,3,rep,name=admitted,proto3" json:"admitted,omitempty"`
+	Expelled      []string               `protobuf:"bytes,4,rep,name=expelled,proto3" json:"expelled,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Admission) Reset() {
+	*x = Admission{}
+	mi := &file_actors_link_link_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Admission) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Admission) ProtoMessage() {}
+
+func (x *Admission) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Admission.ProtoReflect.Descriptor instead.
+func (*Admission) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *Admission) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *Admission) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Admission) GetAdmitted() []string {
+	if x != nil {
+		return x.Admitted
+	}
+	return nil
+}
+
+func (x *Admission) GetExpelled() []string {
+	if x != nil {
+		return x.Expelled
+	}
+	return nil
+}
+
 // Ask is a read of the HTTP API.
 type Ask struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -6484,6 +6617,7 @@ type Ask struct {
 	//	*Ask_Letters
 	//	*Ask_Sights
 	//	*Ask_Naming
+	//	*Ask_Consent
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6491,7 +6625,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6503,7 +6637,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6516,7 +6650,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -6637,6 +6771,15 @@ func (x *Ask) GetNaming() *Naming {
 	return nil
 }
 
+func (x *Ask) GetConsent() *Consent {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Consent); ok {
+			return x.Consent
+		}
+	}
+	return nil
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -6681,6 +6824,10 @@ type Ask_Naming struct {
 	Naming *Naming `protobuf:"bytes,19,opt,name=naming,proto3,oneof"`
 }
 
+type Ask_Consent struct {
+	Consent *Consent `protobuf:"bytes,20,opt,name=consent,proto3,oneof"`
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -6701,6 +6848,69 @@ func (*Ask_Sights) isAsk_What() {}
 
 func (*Ask_Naming) isAsk_What() {}
 
+func (*Ask_Consent) isAsk_What() {}
+
+// Consent asks which users do not want somebody to make them members of a room, or have too many conversations.
+type Consent struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	By            string                 `protobuf:"bytes,1,opt,name=by,proto3" json:"by,omitempty"`
+	Users         []string               `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
+	Friends       bool                   `protobuf:"varint,3,opt,name=friends,proto3" json:"friends,omitempty"` // also say who has approved by as a contact
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Consent) Reset() {
+	*x = Consent{}
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Consent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Consent) ProtoMessage() {}
+
+func (x *Consent) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Consent.ProtoReflect.Descriptor instead.
+func (*Consent) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *Consent) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *Consent) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *Consent) GetFriends() bool {
+	if x != nil {
+		return x.Friends
+	}
+	return false
+}
+
 // Naming asks who names a user that has not been told so: as contact, in rules, grants, or waiting for it. Answered with contacts.
 type Naming struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6712,7 +6922,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6724,7 +6934,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6737,7 +6947,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Naming) GetUser() string {
@@ -6766,7 +6976,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6778,7 +6988,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6791,7 +7001,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -6826,7 +7036,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6838,7 +7048,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6851,7 +7061,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -6886,7 +7096,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6898,7 +7108,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6911,7 +7121,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -6946,7 +7156,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6958,7 +7168,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6971,7 +7181,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -7004,7 +7214,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7016,7 +7226,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7029,7 +7239,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -7092,7 +7302,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7104,7 +7314,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7117,7 +7327,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -7151,7 +7361,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7163,7 +7373,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7176,7 +7386,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Explain) GetUser() string {
@@ -7209,13 +7419,15 @@ type Answer struct {
 	Generation    uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"` // events: the shard's now; the seqs of a cursor of another mean nothing
 	Sights        []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`  // presence.Sight, by user, then by watcher
 	After         string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`            // naming, with more: those up to here are done
+	Unwilling     []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
+	Friends       []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7227,7 +7439,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7240,7 +7452,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -7341,6 +7553,20 @@ func (x *Answer) GetAfter() string {
 	return ""
 }
 
+func (x *Answer) GetUnwilling() []string {
+	if x != nil {
+		return x.Unwilling
+	}
+	return nil
+}
+
+func (x *Answer) GetFriends() []string {
+	if x != nil {
+		return x.Friends
+	}
+	return nil
+}
+
 var File_actors_link_link_proto protoreflect.FileDescriptor
 
 const file_actors_link_link_proto_rawDesc = "" +
@@ -7368,7 +7594,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\rtransfer_done\x18\x16 \x01(\v2\x19.muster.link.TransferDoneH\x00R\ftransferDone\x123\n" +
 	"\bhandover\x18\x17 \x01(\v2\x15.muster.link.HandoverH\x00R\bhandover\x12-\n" +
 	"\x06follow\x18\x18 \x01(\v2\x13.muster.link.FollowH\x00R\x06followB\x06\n" +
-	"\x04body\"\xc2\a\n" +
+	"\x04body\"\xfa\a\n" +
 	"\x04Down\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x10\n" +
@@ -7393,7 +7619,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\bcontacts\x18\x17 \x01(\v2\x1c.muster.link.ContactsChangedH\x00R\bcontacts\x120\n" +
 	"\aresight\x18\x18 \x01(\v2\x14.muster.link.ResightH\x00R\aresight\x12+\n" +
 	"\x04said\x18\x19 \x01(\v2\x15.muster.link.RoomSaidH\x00R\x04said\x126\n" +
-	"\tfollowing\x18\x1a \x01(\v2\x16.muster.link.FollowingH\x00R\tfollowingB\x06\n" +
+	"\tfollowing\x18\x1a \x01(\v2\x16.muster.link.FollowingH\x00R\tfollowing\x126\n" +
+	"\tadmission\x18\x1b \x01(\v2\x16.muster.link.AdmissionH\x00R\tadmissionB\x06\n" +
 	"\x04body\"\xf6\x01\n" +
 	"\x04Beat\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x12\n" +
@@ -7405,7 +7632,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05terms\x18\a \x03(\x04R\x05terms\x12!\n" +
 	"\fall_sessions\x18\b \x01(\x04R\vallSessions\x12\x1f\n" +
 	"\vdetached_5s\x18\t \x01(\x04R\n" +
-	"detached5s\"\x8d\x04\n" +
+	"detached5s\"\xa8\x04\n" +
 	"\x06Attach\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -7427,7 +7654,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04node\x18\x11 \x01(\tR\x04node\x12*\n" +
 	"\x06claims\x18\x12 \x03(\v2\x12.muster.link.ClaimR\x06claims\x123\n" +
 	"\x06outbox\x18\x13 \x01(\v2\x1b.muster.link.OutboxPositionR\x06outbox\x12\"\n" +
-	"\raway_after_ms\x18\x14 \x01(\x03R\vawayAfterMs\">\n" +
+	"\raway_after_ms\x18\x14 \x01(\x03R\vawayAfterMs\x12\x19\n" +
+	"\bguest_ms\x18\x15 \x01(\x03R\aguestMs\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xf3\x02\n" +
@@ -7466,7 +7694,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xfd\x06\n" +
+	"\t_inactive\"\xcb\a\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -7495,7 +7723,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04list\x18\x1d \x01(\bR\x04list\x12\x12\n" +
 	"\x04room\x18\x1b \x01(\tR\x04room\x12\x16\n" +
 	"\x06naming\x18\x19 \x03(\tR\x06naming\x12\x1a\n" +
-	"\bmessages\x18\x1e \x01(\bR\bmessagesB\x06\n" +
+	"\bmessages\x18\x1e \x01(\bR\bmessages\x12\x1c\n" +
+	"\tunwilling\x18\x1f \x03(\tR\tunwilling\x12\x18\n" +
+	"\afriends\x18  \x03(\tR\afriends\x12\x14\n" +
+	"\x05pages\x18! \x01(\rR\x05pagesB\x06\n" +
 	"\x04what\"\xa2\x02\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
@@ -7860,13 +8091,15 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06update\x18\x05 \x03(\v2\x15.muster.link.OccupantR\x06update\x12+\n" +
 	"\x05leave\x18\x06 \x03(\v2\x15.muster.link.OccupantR\x05leave\x12\x14\n" +
 	"\x05count\x18\a \x01(\rR\x05count\x12\x10\n" +
-	"\x03all\x18\b \x01(\bR\x03all\"p\n" +
+	"\x03all\x18\b \x01(\bR\x03all\"\xa2\x01\n" +
 	"\bRoomSaid\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x12\n" +
 	"\x04push\x18\x03 \x01(\fR\x04push\x12\x12\n" +
 	"\x04user\x18\x04 \x01(\tR\x04user\x12\x16\n" +
-	"\x06joined\x18\x05 \x01(\tR\x06joined\"l\n" +
+	"\x06joined\x18\x05 \x01(\tR\x06joined\x12\x14\n" +
+	"\x05large\x18\x06 \x01(\bR\x05large\x12\x1a\n" +
+	"\bwithheld\x18\a \x01(\bR\bwithheld\"l\n" +
 	"\x06Follow\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -7879,7 +8112,12 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12\x12\n" +
 	"\x04push\x18\x04 \x01(\fR\x04push\x12%\n" +
 	"\x04code\x18\x05 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
-	"\amessage\x18\x06 \x01(\tR\amessage\"\x86\x04\n" +
+	"\amessage\x18\x06 \x01(\tR\amessage\"i\n" +
+	"\tAdmission\x12\x10\n" +
+	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
+	"\x04room\x18\x02 \x01(\tR\x04room\x12\x1a\n" +
+	"\badmitted\x18\x03 \x03(\tR\badmitted\x12\x1a\n" +
+	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\xb8\x04\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -7894,8 +8132,13 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06outbox\x18\x10 \x01(\tH\x00R\x06outbox\x124\n" +
 	"\aletters\x18\x11 \x01(\v2\x18.muster.link.LettersPageH\x00R\aletters\x12-\n" +
 	"\x06sights\x18\x12 \x01(\v2\x13.muster.link.SightsH\x00R\x06sights\x12-\n" +
-	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06namingB\x06\n" +
-	"\x04what\"2\n" +
+	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06naming\x120\n" +
+	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsentB\x06\n" +
+	"\x04what\"I\n" +
+	"\aConsent\x12\x0e\n" +
+	"\x02by\x18\x01 \x01(\tR\x02by\x12\x14\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\x12\x18\n" +
+	"\afriends\x18\x03 \x01(\bR\afriends\"2\n" +
 	"\x06Naming\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\"R\n" +
@@ -7932,7 +8175,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xf8\x03\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xb0\x04\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -7950,7 +8193,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"generation\x18\f \x01(\x04R\n" +
 	"generation\x12\x16\n" +
 	"\x06sights\x18\r \x03(\rR\x06sights\x12\x14\n" +
-	"\x05after\x18\x0e \x01(\tR\x05after\x1a9\n" +
+	"\x05after\x18\x0e \x01(\tR\x05after\x12\x1c\n" +
+	"\tunwilling\x18\x0f \x03(\tR\tunwilling\x12\x18\n" +
+	"\afriends\x18\x10 \x03(\tR\afriends\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xa5\x02\n" +
@@ -8005,7 +8250,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 75)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),               // 0: muster.link.Code
 	(Cause)(0),              // 1: muster.link.Cause
@@ -8071,17 +8316,19 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*RoomSaid)(nil),        // 61: muster.link.RoomSaid
 	(*Follow)(nil),          // 62: muster.link.Follow
 	(*Following)(nil),       // 63: muster.link.Following
-	(*Ask)(nil),             // 64: muster.link.Ask
-	(*Naming)(nil),          // 65: muster.link.Naming
-	(*Sights)(nil),          // 66: muster.link.Sights
-	(*ContactsPage)(nil),    // 67: muster.link.ContactsPage
-	(*EventsPage)(nil),      // 68: muster.link.EventsPage
-	(*LettersPage)(nil),     // 69: muster.link.LettersPage
-	(*Event)(nil),           // 70: muster.link.Event
-	(*OnlinePage)(nil),      // 71: muster.link.OnlinePage
-	(*Explain)(nil),         // 72: muster.link.Explain
-	(*Answer)(nil),          // 73: muster.link.Answer
-	nil,                     // 74: muster.link.Answer.CountsEntry
+	(*Admission)(nil),       // 64: muster.link.Admission
+	(*Ask)(nil),             // 65: muster.link.Ask
+	(*Consent)(nil),         // 66: muster.link.Consent
+	(*Naming)(nil),          // 67: muster.link.Naming
+	(*Sights)(nil),          // 68: muster.link.Sights
+	(*ContactsPage)(nil),    // 69: muster.link.ContactsPage
+	(*EventsPage)(nil),      // 70: muster.link.EventsPage
+	(*LettersPage)(nil),     // 71: muster.link.LettersPage
+	(*Event)(nil),           // 72: muster.link.Event
+	(*OnlinePage)(nil),      // 73: muster.link.OnlinePage
+	(*Explain)(nil),         // 74: muster.link.Explain
+	(*Answer)(nil),          // 75: muster.link.Answer
+	nil,                     // 76: muster.link.Answer.CountsEntry
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	5,   // 0: muster.link.Up.attach:type_name -> muster.link.Attach
@@ -8093,7 +8340,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	39,  // 6: muster.link.Up.query:type_name -> muster.link.Query
 	51,  // 7: muster.link.Up.announce:type_name -> muster.link.Announce
 	55,  // 8: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	64,  // 9: muster.link.Up.ask:type_name -> muster.link.Ask
+	65,  // 9: muster.link.Up.ask:type_name -> muster.link.Ask
 	21,  // 10: muster.link.Up.ack:type_name -> muster.link.OutboxAck
 	25,  // 11: muster.link.Up.transfer:type_name -> muster.link.Transfer
 	26,  // 12: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
@@ -8110,88 +8357,90 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	54,  // 23: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	59,  // 24: muster.link.Down.room:type_name -> muster.link.RoomReply
 	60,  // 25: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	73,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
+	75,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
 	22,  // 27: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	16,  // 28: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	47,  // 29: muster.link.Down.resight:type_name -> muster.link.Resight
 	61,  // 30: muster.link.Down.said:type_name -> muster.link.RoomSaid
 	63,  // 31: muster.link.Down.following:type_name -> muster.link.Following
-	31,  // 32: muster.link.Attach.claims:type_name -> muster.link.Claim
-	6,   // 33: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
-	0,   // 34: muster.link.Attached.code:type_name -> muster.link.Code
-	46,  // 35: muster.link.Attached.self:type_name -> muster.link.SelfView
-	22,  // 36: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
-	1,   // 37: muster.link.Detach.cause:type_name -> muster.link.Cause
-	10,  // 38: muster.link.Report.rows:type_name -> muster.link.Active
-	31,  // 39: muster.link.Act.claim:type_name -> muster.link.Claim
-	34,  // 40: muster.link.Act.audience:type_name -> muster.link.Audience
-	35,  // 41: muster.link.Act.relations:type_name -> muster.link.Relations
-	36,  // 42: muster.link.Act.kick:type_name -> muster.link.Kick
-	37,  // 43: muster.link.Act.revoke:type_name -> muster.link.Revoke
-	13,  // 44: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	17,  // 45: muster.link.Act.publish:type_name -> muster.link.Publish
-	19,  // 46: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	20,  // 47: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	14,  // 48: muster.link.Act.import:type_name -> muster.link.Import
-	0,   // 49: muster.link.Acted.code:type_name -> muster.link.Code
-	18,  // 50: muster.link.Acted.published:type_name -> muster.link.Published
-	15,  // 51: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	15,  // 52: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	15,  // 53: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	24,  // 54: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	23,  // 55: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	19,  // 56: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	17,  // 57: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 58: muster.link.TransferDone.code:type_name -> muster.link.Code
-	28,  // 59: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	30,  // 60: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	29,  // 61: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	5,   // 62: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 63: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	55,  // 64: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	32,  // 65: muster.link.Audience.rules:type_name -> muster.link.Rule
-	33,  // 66: muster.link.Audience.grants:type_name -> muster.link.Grant
-	40,  // 67: muster.link.View.devices:type_name -> muster.link.Device
-	41,  // 68: muster.link.Row.view:type_name -> muster.link.View
-	42,  // 69: muster.link.Views.rows:type_name -> muster.link.Row
-	41,  // 70: muster.link.Change.views:type_name -> muster.link.View
-	41,  // 71: muster.link.Remask.views:type_name -> muster.link.View
-	41,  // 72: muster.link.SelfView.view:type_name -> muster.link.View
-	31,  // 73: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	34,  // 74: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	5,   // 75: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	52,  // 76: muster.link.Announce.watched:type_name -> muster.link.Watched
-	53,  // 77: muster.link.Announce.seen:type_name -> muster.link.Seen
-	55,  // 78: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	62,  // 79: muster.link.Announce.follows:type_name -> muster.link.Follow
-	57,  // 80: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 81: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	58,  // 82: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	56,  // 83: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	58,  // 84: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 85: muster.link.RoomReply.code:type_name -> muster.link.Code
-	58,  // 86: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	58,  // 87: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	58,  // 88: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	58,  // 89: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	0,   // 90: muster.link.Following.code:type_name -> muster.link.Code
-	71,  // 91: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	72,  // 92: muster.link.Ask.explain:type_name -> muster.link.Explain
-	67,  // 93: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	68,  // 94: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	69,  // 95: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	66,  // 96: muster.link.Ask.sights:type_name -> muster.link.Sights
-	65,  // 97: muster.link.Ask.naming:type_name -> muster.link.Naming
-	0,   // 98: muster.link.Answer.code:type_name -> muster.link.Code
-	42,  // 99: muster.link.Answer.rows:type_name -> muster.link.Row
-	74,  // 100: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	15,  // 101: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	70,  // 102: muster.link.Answer.events:type_name -> muster.link.Event
-	103, // [103:103] is the sub-list for method output_type
-	103, // [103:103] is the sub-list for method input_type
-	103, // [103:103] is the sub-list for extension type_name
-	103, // [103:103] is the sub-list for extension extendee
-	0,   // [0:103] is the sub-list for field type_name
+	64,  // 32: muster.link.Down.admission:type_name -> muster.link.Admission
+	31,  // 33: muster.link.Attach.claims:type_name -> muster.link.Claim
+	6,   // 34: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
+	0,   // 35: muster.link.Attached.code:type_name -> muster.link.Code
+	46,  // 36: muster.link.Attached.self:type_name -> muster.link.SelfView
+	22,  // 37: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	1,   // 38: muster.link.Detach.cause:type_name -> muster.link.Cause
+	10,  // 39: muster.link.Report.rows:type_name -> muster.link.Active
+	31,  // 40: muster.link.Act.claim:type_name -> muster.link.Claim
+	34,  // 41: muster.link.Act.audience:type_name -> muster.link.Audience
+	35,  // 42: muster.link.Act.relations:type_name -> muster.link.Relations
+	36,  // 43: muster.link.Act.kick:type_name -> muster.link.Kick
+	37,  // 44: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	13,  // 45: muster.link.Act.contact:type_name -> muster.link.ContactAct
+	17,  // 46: muster.link.Act.publish:type_name -> muster.link.Publish
+	19,  // 47: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	20,  // 48: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	14,  // 49: muster.link.Act.import:type_name -> muster.link.Import
+	0,   // 50: muster.link.Acted.code:type_name -> muster.link.Code
+	18,  // 51: muster.link.Acted.published:type_name -> muster.link.Published
+	15,  // 52: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	15,  // 53: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	15,  // 54: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	24,  // 55: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	23,  // 56: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	19,  // 57: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	17,  // 58: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 59: muster.link.TransferDone.code:type_name -> muster.link.Code
+	28,  // 60: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	30,  // 61: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	29,  // 62: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	5,   // 63: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 64: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	55,  // 65: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	32,  // 66: muster.link.Audience.rules:type_name -> muster.link.Rule
+	33,  // 67: muster.link.Audience.grants:type_name -> muster.link.Grant
+	40,  // 68: muster.link.View.devices:type_name -> muster.link.Device
+	41,  // 69: muster.link.Row.view:type_name -> muster.link.View
+	42,  // 70: muster.link.Views.rows:type_name -> muster.link.Row
+	41,  // 71: muster.link.Change.views:type_name -> muster.link.View
+	41,  // 72: muster.link.Remask.views:type_name -> muster.link.View
+	41,  // 73: muster.link.SelfView.view:type_name -> muster.link.View
+	31,  // 74: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	34,  // 75: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	5,   // 76: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	52,  // 77: muster.link.Announce.watched:type_name -> muster.link.Watched
+	53,  // 78: muster.link.Announce.seen:type_name -> muster.link.Seen
+	55,  // 79: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	62,  // 80: muster.link.Announce.follows:type_name -> muster.link.Follow
+	57,  // 81: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 82: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	58,  // 83: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	56,  // 84: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	58,  // 85: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 86: muster.link.RoomReply.code:type_name -> muster.link.Code
+	58,  // 87: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	58,  // 88: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	58,  // 89: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	58,  // 90: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	0,   // 91: muster.link.Following.code:type_name -> muster.link.Code
+	73,  // 92: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	74,  // 93: muster.link.Ask.explain:type_name -> muster.link.Explain
+	69,  // 94: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	70,  // 95: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	71,  // 96: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	68,  // 97: muster.link.Ask.sights:type_name -> muster.link.Sights
+	67,  // 98: muster.link.Ask.naming:type_name -> muster.link.Naming
+	66,  // 99: muster.link.Ask.consent:type_name -> muster.link.Consent
+	0,   // 100: muster.link.Answer.code:type_name -> muster.link.Code
+	42,  // 101: muster.link.Answer.rows:type_name -> muster.link.Row
+	76,  // 102: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	15,  // 103: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	72,  // 104: muster.link.Answer.events:type_name -> muster.link.Event
+	105, // [105:105] is the sub-list for method output_type
+	105, // [105:105] is the sub-list for method input_type
+	105, // [105:105] is the sub-list for extension type_name
+	105, // [105:105] is the sub-list for extension extendee
+	0,   // [0:105] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -8234,6 +8483,7 @@ func file_actors_link_link_proto_init() {
 		(*Down_Resight)(nil),
 		(*Down_Said)(nil),
 		(*Down_Following)(nil),
+		(*Down_Admission)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[8].OneofWrappers = []any{}
 	file_actors_link_link_proto_msgTypes[9].OneofWrappers = []any{
@@ -8268,7 +8518,7 @@ func file_actors_link_link_proto_init() {
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[62].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[63].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -8279,6 +8529,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Letters)(nil),
 		(*Ask_Sights)(nil),
 		(*Ask_Naming)(nil),
+		(*Ask_Consent)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -8286,7 +8537,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   73,
+			NumMessages:   75,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -13,6 +13,7 @@ func (u *User) attach(now int64, a *Attach, out *Output) Reply {
 			return r
 		}
 	}
+	u.admitGuest(now, a, out)
 	return u.bind(now, i, a, out)
 }
 

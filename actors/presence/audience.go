@@ -10,6 +10,7 @@ import (
 // grants or relations makes a new one.
 type Audience struct {
 	rules     [fields]FieldRule // by bit; Users sorted
+	add       FieldRule
 	grants    []HeldGrant
 	relations relations
 	graph     *graph // who is a contact instead; nil: relations say
@@ -58,8 +59,8 @@ func (c *Config) audience() *Audience {
 // check names what is wrong with a rule.
 func (r *FieldRule) check(most int) string {
 	switch {
-	case bits.OnesCount8(uint8(r.Field)) != 1 || r.Field&^AllFields != 0:
-		return "field: one of state, last_seen, status, devices, activity, typing, receipts"
+	case bits.OnesCount8(uint8(r.Field)) != 1:
+		return "field: one of state, last_seen, status, devices, activity, typing, receipts, add"
 	case r.Rule > Nobody:
 		return "rule: everyone, contacts, contacts_except, only or nobody"
 	case len(r.Users) > most:
@@ -74,9 +75,12 @@ func (r *FieldRule) check(most int) string {
 
 // with returns a copy with the given rules in place of those of the same field.
 func (a *Audience) with(rules []FieldRule, grants []HeldGrant, relations relations, graph *graph) *Audience {
-	b := &Audience{rules: a.rules, grants: grants, relations: relations, graph: graph}
+	b := &Audience{rules: a.rules, add: a.add, grants: grants, relations: relations, graph: graph}
 	for _, r := range rules {
-		r.Users = union(nil, r.Users)
+		if r.Users = union(nil, r.Users); r.Field == FieldAdd {
+			b.add = r
+			continue
+		}
 		b.rules[bits.TrailingZeros8(uint8(r.Field))] = r
 	}
 	b.everyone, b.sight = b.Mask(Watcher{}, 0), b.sightHash()
@@ -101,7 +105,7 @@ func (a *Audience) mask(w Watcher, reciprocal Mask, rel Relation, contact bool) 
 	}
 	var m Mask
 	for i := range a.rules {
-		if allowed, _ := a.allows(i, w.User, contact); allowed {
+		if allowed, _ := a.rules[i].allows(w.User, contact); allowed {
 			m |= 1 << i
 		}
 	}
@@ -144,9 +148,8 @@ func (a *Audience) contact(user string, rel Relation) bool {
 	return rel&RelationFrom != 0
 }
 
-// allows evaluates the rule of field i for a user, and says why.
-func (a *Audience) allows(i int, user string, contact bool) (bool, string) {
-	r := &a.rules[i]
+// allows evaluates a rule for a user, and says why.
+func (r *FieldRule) allows(user string, contact bool) (bool, string) {
 	switch r.Rule {
 	case Everyone:
 		return true, "rule everyone"
@@ -173,7 +176,36 @@ func (a *Audience) allows(i int, user string, contact bool) (bool, string) {
 }
 
 // Rules returns the rule of every field, in the order of the bits. It must not be changed.
-func (a *Audience) Rules() []FieldRule { return a.rules[:] }
+func (a *Audience) Rules() []FieldRule {
+	if a.add.Field != 0 {
+		return append(a.rules[:], a.add)
+	}
+	return a.rules[:]
+}
+
+// LetsAdd reports that the user lets another one add it to rooms, and whether that depends on who is a contact.
+func (u *User) LetsAdd(by string) (lets, byContact bool) {
+	a := u.audience()
+	rel := a.relations.of(by).bits
+	lets, _ = a.add.allows(by, a.contact(by, rel))
+	return lets && rel&(RelationBlocked|RelationBlockedBy) == 0, a.add.Rule == Contacts || a.add.Rule == ContactsExcept
+}
+
+// Friends are those who have approved the user as a contact; where the application keeps contacts, the user's.
+func (u *User) Friends() (friends []string) {
+	a := u.audience()
+	if a.graph != nil {
+		friends = slices.Clone(a.graph.contacts)
+	}
+	for _, r := range a.relations {
+		if a.graph == nil && r.bits&RelationTo != 0 {
+			friends = append(friends, r.other)
+		}
+	}
+	return slices.DeleteFunc(friends, func(other string) bool {
+		return a.relations.of(other).bits&(RelationBlocked|RelationBlockedBy) != 0
+	})
+}
 
 // hidden are the fields that nobody may see.
 func (a *Audience) hidden() (m Mask) {

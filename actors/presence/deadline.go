@@ -39,6 +39,7 @@ func (u *User) Deadline() (at time.Time, ok bool) {
 			due(forgetAt(all[i].Until))
 		}
 	}
+	due(u.guest().Due)
 	for i := range m.waiters {
 		due(m.waiters[i].until)
 	}

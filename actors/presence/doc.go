@@ -41,7 +41,7 @@
 //	input.go, durable_input.go, output.go, record.go            what a User is told, and what it says
 //	command.go                                                  what comes in the words of clients, and is kept as it is
 //	user.go, deadline.go                                        one step
-//	attach.go, session.go, handover.go                          sessions, and their graces
+//	attach.go, session.go, handover.go, guest.go                sessions, their graces; users who are erased after them
 //	claim.go, view.go, rules.go, audience.go, sight.go          what is shown, to whom
 //	relation.go, contact.go, naming.go, notify.go, transfer.go  what a user is to others
 //	outbox.go, delivery.go, dedupe.go, device.go                messages

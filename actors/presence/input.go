@@ -22,6 +22,7 @@ type Attach struct {
 	ActiveAt time.Time     // last user input; zero: as known, since a reconnect is none
 	Idle     time.Duration // with ActiveAt zero: the device is away so long after its last input
 	Grace    time.Duration // what the client asks for; negative: the server's
+	Guest    time.Duration // of the token: the user is erased when it has stayed away for so long; 0: never
 	IssuedAt int64         // of the token, Unix seconds; 0: unknown
 	JTI      string        // of the token
 	Client   string        // free text for Explain

@@ -227,7 +227,7 @@ func (a *Audience) verdict(i int, owner string, w Watcher, reciprocal Mask) Verd
 	case w.Hidden&reciprocal&bit != 0:
 		v.Why = "the watcher hides its own"
 	default:
-		v.Seen, v.Why = a.allows(i, w.User, a.contact(w.User, rel))
+		v.Seen, v.Why = a.rules[i].allows(w.User, a.contact(w.User, rel))
 	}
 	if v.Seen && a.Mask(w, reciprocal)&bit == 0 && owner != w.User {
 		v.Seen, v.Why = false, "the state is hidden"

@@ -34,6 +34,9 @@ const (
 	// gives strangers a coarse last seen. No rule names it.
 	FieldBucket Mask = 1 << 7
 
+	// FieldAdd is the rule for who may add the user to rooms. It shows nothing, and so stands in no mask.
+	FieldAdd Mask = 1 << 7
+
 	// noMask is one that no audience gives: who may not see the state sees nothing. It stands in the row of a user who is
 	// pending when nobody knows which mask the edge has.
 	noMask = FieldLastSeen

@@ -82,6 +82,7 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 	}
 	active := u.active
 	u.apply(t, in, &out)
+	u.watchGuest(t, in, &out)
 	u.pump(t, &out)
 	if o := u.outbox(); o != nil {
 		o.record(&out)

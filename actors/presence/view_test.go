@@ -87,7 +87,7 @@ func TestAudience(t *testing.T) {
 
 func TestAudienceRefuses(t *testing.T) {
 	for _, r := range []FieldRule{
-		{Field: 0}, {Field: FieldState | FieldTyping}, {Field: FieldBucket}, {Field: FieldState, Rule: 5},
+		{Field: 0}, {Field: FieldState | FieldTyping}, {Field: FieldAdd | FieldState}, {Field: FieldState, Rule: 5},
 		{Field: FieldState, Rule: Everyone, Users: []string{"x"}}, {Field: FieldState, Rule: Only, Users: []string{""}},
 		{Field: FieldState, Rule: Only, Users: make([]string, 1001)},
 	} {

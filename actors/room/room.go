@@ -304,3 +304,12 @@ func (r *Room) typing(in Typing) []Send {
 func (r *Room) list() *Reply {
 	return &Reply{Version: r.version, Occupants: r.tell(), Count: r.visible, Partial: r.Settling()}
 }
+
+// Users are all who have a place, sorted.
+func (r *Room) Users() (users []string) {
+	for _, p := range r.places {
+		users = append(users, p.user)
+	}
+	slices.Sort(users)
+	return slices.Compact(users)
+}

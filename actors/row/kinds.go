@@ -15,7 +15,8 @@ const Version = 2
 var kinds = lines(
 	message("audience", alone, audienceOf, (*Audience).record), // rules and grants
 	message("claim", byID, claimValue, (*Claim).record),
-	message("device", byID, deviceOf, (*Device).record),                               // registered
+	message("device", byID, deviceOf, (*Device).record), // registered
+	message("guest", alone, guestOf, (*Guest).record),
 	line("relation", byID, encodeRelation, decodeRelation),                            // to another user
 	message("invisible", alone, invisibleOf, (*Invisible).record),                     // and what is shown meanwhile
 	&kind{presence.OfRevoked, "revocations", byText, encodeRevoked, decodeRevoked, 0}, // the cut; with a jti: one token

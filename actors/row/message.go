@@ -226,3 +226,9 @@ func DecodeEvent(v []byte) (*StoredEvent, error) {
 	}
 	return &StoredEvent{presence.Key{App: m.App, User: m.User}, presence.Event{Type: m.Type, At: instant(m.At), JSON: m.Json}, m.Generation}, nil
 }
+
+func guestOf(g presence.GuestSet) *Guest { return &Guest{Stay: g.Stay, Due: g.Due, Here: g.Here} }
+
+func (m *Guest) record(presence.RecordRow) presence.GuestSet {
+	return presence.GuestSet{Stay: m.Stay, Due: m.Due, Here: m.Here}
+}

@@ -970,6 +970,67 @@ func (x *Event) GetGeneration() uint64 {
 	return 0
 }
 
+// Guest is a user who is erased when it has stayed away.
+type Guest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Stay          int64                  `protobuf:"varint,1,opt,name=stay,proto3" json:"stay,omitempty"` // ms
+	Due           int64                  `protobuf:"varint,2,opt,name=due,proto3" json:"due,omitempty"`
+	Here          bool                   `protobuf:"varint,3,opt,name=here,proto3" json:"here,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Guest) Reset() {
+	*x = Guest{}
+	mi := &file_actors_row_row_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Guest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Guest) ProtoMessage() {}
+
+func (x *Guest) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_row_row_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Guest.ProtoReflect.Descriptor instead.
+func (*Guest) Descriptor() ([]byte, []int) {
+	return file_actors_row_row_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Guest) GetStay() int64 {
+	if x != nil {
+		return x.Stay
+	}
+	return 0
+}
+
+func (x *Guest) GetDue() int64 {
+	if x != nil {
+		return x.Due
+	}
+	return 0
+}
+
+func (x *Guest) GetHere() bool {
+	if x != nil {
+		return x.Here
+	}
+	return false
+}
+
 type Audience_Rule struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Field         uint32                 `protobuf:"varint,1,opt,name=field,proto3" json:"field,omitempty"`
@@ -981,7 +1042,7 @@ type Audience_Rule struct {
 
 func (x *Audience_Rule) Reset() {
 	*x = Audience_Rule{}
-	mi := &file_actors_row_row_proto_msgTypes[11]
+	mi := &file_actors_row_row_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -993,7 +1054,7 @@ func (x *Audience_Rule) String() string {
 func (*Audience_Rule) ProtoMessage() {}
 
 func (x *Audience_Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[11]
+	mi := &file_actors_row_row_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1041,7 +1102,7 @@ type Audience_Grant struct {
 
 func (x *Audience_Grant) Reset() {
 	*x = Audience_Grant{}
-	mi := &file_actors_row_row_proto_msgTypes[12]
+	mi := &file_actors_row_row_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1053,7 +1114,7 @@ func (x *Audience_Grant) String() string {
 func (*Audience_Grant) ProtoMessage() {}
 
 func (x *Audience_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[12]
+	mi := &file_actors_row_row_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1100,7 +1161,7 @@ type Revoked_Token struct {
 
 func (x *Revoked_Token) Reset() {
 	*x = Revoked_Token{}
-	mi := &file_actors_row_row_proto_msgTypes[13]
+	mi := &file_actors_row_row_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1112,7 +1173,7 @@ func (x *Revoked_Token) String() string {
 func (*Revoked_Token) ProtoMessage() {}
 
 func (x *Revoked_Token) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[13]
+	mi := &file_actors_row_row_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1240,7 +1301,11 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x04json\x18\x05 \x01(\tR\x04json\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x06 \x01(\x04R\n" +
-	"generationB\x13Z\x11muster/actors/rowb\x06proto3"
+	"generation\"A\n" +
+	"\x05Guest\x12\x12\n" +
+	"\x04stay\x18\x01 \x01(\x03R\x04stay\x12\x10\n" +
+	"\x03due\x18\x02 \x01(\x03R\x03due\x12\x12\n" +
+	"\x04here\x18\x03 \x01(\bR\x04hereB\x13Z\x11muster/actors/rowb\x06proto3"
 
 var (
 	file_actors_row_row_proto_rawDescOnce sync.Once
@@ -1254,7 +1319,7 @@ func file_actors_row_row_proto_rawDescGZIP() []byte {
 	return file_actors_row_row_proto_rawDescData
 }
 
-var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_actors_row_row_proto_goTypes = []any{
 	(*Claim)(nil),          // 0: muster.row.Claim
 	(*Invisible)(nil),      // 1: muster.row.Invisible
@@ -1267,15 +1332,16 @@ var file_actors_row_row_proto_goTypes = []any{
 	(*NotifyWhen)(nil),     // 8: muster.row.NotifyWhen
 	(*Transfer)(nil),       // 9: muster.row.Transfer
 	(*Event)(nil),          // 10: muster.row.Event
-	(*Audience_Rule)(nil),  // 11: muster.row.Audience.Rule
-	(*Audience_Grant)(nil), // 12: muster.row.Audience.Grant
-	(*Revoked_Token)(nil),  // 13: muster.row.Revoked.Token
+	(*Guest)(nil),          // 11: muster.row.Guest
+	(*Audience_Rule)(nil),  // 12: muster.row.Audience.Rule
+	(*Audience_Grant)(nil), // 13: muster.row.Audience.Grant
+	(*Revoked_Token)(nil),  // 14: muster.row.Revoked.Token
 }
 var file_actors_row_row_proto_depIdxs = []int32{
 	0,  // 0: muster.row.Invisible.claims:type_name -> muster.row.Claim
-	11, // 1: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
-	12, // 2: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
-	13, // 3: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
+	12, // 1: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
+	13, // 2: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
+	14, // 3: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
 	8,  // 4: muster.row.Transfer.notify_when:type_name -> muster.row.NotifyWhen
 	7,  // 5: muster.row.Transfer.publish:type_name -> muster.row.Publish
 	6,  // [6:6] is the sub-list for method output_type
@@ -1304,7 +1370,7 @@ func file_actors_row_row_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_row_row_proto_rawDesc), len(file_actors_row_row_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -251,9 +251,11 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 	for _, m := range push.GetMessages() {
 		if r := c.Room(m.Room); r != nil {
 			r.tail.take(m)
-			if removes(m, c.Session().User) {
-				r.tail.miss() // the log says so to those who read along
-			}
+		}
+	}
+	for _, room := range slices.Concat(push.GetMissed(), push.GetExpelled()) {
+		if r := c.Room(room); r != nil {
+			r.tail.miss() // the log says what there is, or that it may not be read
 		}
 	}
 	for _, v := range push.GetConversations() {

@@ -52,10 +52,16 @@ func (c *Client) Conversations(ctx context.Context) (list []Conversation, err er
 }
 
 // Read says how far this user has read a room, on all devices, and returns what is left. The position only rises.
+// It ends a mark that the ConversationList knows of.
 func (c *Client) Read(ctx context.Context, room string, offset uint64) (left Conversation, err error) {
 	c.input()
 	cmd := &wire.Command{Method: &wire.Command_Read{Read: &wire.Read{Room: room, Offset: offset}}}
 	err = c.persist(ctx, cmd, func(r *wire.Reply) { left = conversation(r.GetRead()) })
+	if err == nil && c.list != nil {
+		if known, _ := c.list.Get(room); known.Marked {
+			err = c.ChangeConversation(ctx, room, ConversationChange{Marked: new(false)})
+		}
+	}
 	return left, err
 }
 

@@ -92,7 +92,7 @@ func (l *ConversationList) readLog(
 		return true
 	}
 	for m, err := range l.c.log(ctx, c.Room, &at) {
-		if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
+		if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) || errors.Is(err, &Error{Code: wire.CodeExpired}) {
 			return true // the user does not belong to it any more
 		}
 		if !yield(m, err) || err != nil {

@@ -14,15 +14,17 @@ import (
 type NewRoom struct {
 	Kind    string   // what sort of room it is, in the application's words: the first part of its id
 	Members []string // who else belongs to it from the start
-	Join    string   // who may become a member by JoinRoom: invite (nobody; default) or everyone
+	Join    string   // who may become a member by JoinRoom: invite (nobody; default), ask, friends or everyone
 	Send    string   // who may write: members (default), moderators or everyone
+	Enter   string   // who may be there: members (default), moderators or everyone
+	History string   // what members may read: all (default) or since_join
 	// SlowMode is the least time between two messages of one member, up to an hour.
 	SlowMode time.Duration
 }
 
 // CreateRoom makes a room that lasts and returns its id. This user is its owner.
 func (c *Client) CreateRoom(ctx context.Context, r NewRoom) (string, error) {
-	settings := &wire.RoomSettings{Join: r.Join, Send: r.Send}
+	settings := &wire.RoomSettings{Join: r.Join, Send: r.Send, Enter: r.Enter, History: r.History}
 	if slow := uint64(max(r.SlowMode, 0).Milliseconds()); slow > 0 {
 		settings.SlowMs = &slow
 	}
@@ -70,4 +72,33 @@ func (c *Client) History(ctx context.Context, room string, before uint64) iter.S
 			before, more = page.From, page.More && page.From > 1
 		}
 	}
+}
+
+// Of rooms that last, in the words of the protocol. The parts of a document are JSON objects as text.
+type (
+	RoomState    = wire.RoomState
+	RoomSettings = wire.RoomSettings
+	RoomDocument = wire.RoomDocument
+	RoomSet      = wire.RoomSet
+)
+
+// GetRoom is a room that lasts, with its settings and what this user may see of its document.
+func (c *Client) GetRoom(ctx context.Context, room string) (state *RoomState, err error) {
+	cmd := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: room}}}
+	err = c.persist(ctx, cmd, func(r *wire.Reply) { state = r.GetRoomGet() })
+	return state, err
+}
+
+// SetRoom changes settings, and the document by JSON merge patches. With IfVer it fails with CONFLICT if somebody else
+// was first, or if this very change was and its answer got lost: look at the room, and decide again.
+func (c *Client) SetRoom(ctx context.Context, m *RoomSet) (state *RoomState, err error) {
+	c.input()
+	for _, part := range []string{m.Document.GetPublic(), m.Document.GetMembers(), m.Document.GetOwner()} {
+		if why := wire.BadValue([]byte(part)); part != "" && why != "" {
+			return nil, fmt.Errorf("muster: the document: %s", why)
+		}
+	}
+	cmd := &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}}
+	err = c.persist(ctx, cmd, func(r *wire.Reply) { state = r.GetRoomSet() })
+	return state, err
 }

@@ -282,7 +282,7 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	}
 	r.Head = m.Offset
 	message := m.Body != "" && m.Edits == 0
-	if message || m.Edits != 0 || len(m.Members) > 0 || m.RoomChange != nil { // else it is kept from this user
+	if message || m.Edits != 0 || len(m.Members) > 0 || m.RoomChange != nil || m.Asks { // else it is kept from this user
 		r.At = instant(m.At)
 	}
 	if message {

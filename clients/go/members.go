@@ -14,14 +14,16 @@ type RoomMember struct {
 	User  string
 	Role  string // member, moderator or owner
 	Since uint64 // the offset of the entry that made it a member
+
+	MutedUntil time.Time
 }
 
-// JoinRoom makes this user a member of a room that everyone may join. To be there, EnterRoom.
+// JoinRoom makes this user a member of a room, or asks for that, as its settings say. To be there, EnterRoom.
 func (c *Client) JoinRoom(ctx context.Context, room string) error {
 	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{Room: room}}})
 }
 
-// QuitRoom ends this user's membership. An owner makes another member the owner first.
+// QuitRoom ends this user's membership. After an owner the oldest moderator, or else member, is the owner.
 func (c *Client) QuitRoom(ctx context.Context, room string) error {
 	err := c.change(ctx, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: &wire.RoomQuit{Room: room}}})
 	if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
@@ -58,6 +60,12 @@ func (c *Client) Ban(ctx context.Context, room string, until time.Time, users ..
 	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
 }
 
+// MuteMembers keeps members from writing until then; the zero time: no longer.
+func (c *Client) MuteMembers(ctx context.Context, room string, until time.Time, users ...string) error {
+	m := &wire.RoomMute{Room: room, Users: users, Until: uint64(max(until.UnixMilli(), 0))}
+	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
+}
+
 // change sends a command that changes nothing when it comes again, until its outcome is known.
 func (c *Client) change(ctx context.Context, cmd *wire.Command) error {
 	c.input()
@@ -67,8 +75,17 @@ func (c *Client) change(ctx context.Context, cmd *wire.Command) error {
 // Members goes over who belongs to a room, by user. It asks for a page when the loop gets there, and ends with an
 // error if there is one.
 func (c *Client) Members(ctx context.Context, room string) iter.Seq2[RoomMember, error] {
+	return c.members(ctx, room, false)
+}
+
+// Asking is Members for those who ask to join. A moderator answers with AddMembers or RemoveMembers.
+func (c *Client) Asking(ctx context.Context, room string) iter.Seq2[RoomMember, error] {
+	return c.members(ctx, room, true)
+}
+
+func (c *Client) members(ctx context.Context, room string, asking bool) iter.Seq2[RoomMember, error] {
 	return func(yield func(RoomMember, error) bool) {
-		for m := (&wire.RoomMembers{Room: room, Limit: wire.MaxWatch}); ; {
+		for m := (&wire.RoomMembers{Room: room, Limit: wire.MaxMembersPage, Asking: asking}); ; {
 			var page *wire.RoomMembersReply
 			cmd := &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}}
 			if err := c.persist(ctx, cmd, func(r *wire.Reply) { page = r.GetRoomMembers() }); err != nil {
@@ -76,7 +93,7 @@ func (c *Client) Members(ctx context.Context, room string) iter.Seq2[RoomMember,
 				return
 			}
 			for _, v := range page.GetMembers() {
-				if !yield(RoomMember{User: v.User, Role: v.Role, Since: v.Since}, nil) {
+				if !yield(RoomMember{v.User, v.Role, v.Since, instant(v.MutedUntil)}, nil) {
 					return
 				}
 			}

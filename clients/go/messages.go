@@ -34,12 +34,15 @@ type RoomMessage struct {
 	Edits uint64
 	// Members is what somebody is to the room from then on: member, moderator, owner or, with "", nothing any more.
 	Members map[string]string
+	Asks    bool // no message: From asks to join
+	Changed bool // no message: settings or document have changed; see Client.GetRoom
 }
 
 func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 	out := RoomMessage{
 		Room: m.Room, Position: Position{epoch, m.Offset}, From: m.From, At: instant(m.At), ID: m.ClientId, ReplyTo: m.ReplyTo,
 		Mentions: m.Mentions, Preview: m.Preview, Edited: instant(m.EditedAt), Deleted: m.Deleted, Edits: m.Edits,
+		Asks: m.Asks, Changed: m.RoomChange != nil,
 	}
 	if m.Body != "" {
 		out.Body = json.RawMessage(m.Body)

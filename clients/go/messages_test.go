@@ -200,10 +200,11 @@ func TestMessagesEnd(t *testing.T) {
 		if <-removed.done; !errors.Is(removed.err, &Error{Code: wire.CodeUnknownTarget}) {
 			t.Error(removed.err)
 		}
+		synctest.Wait() // or the end of the reconnect enters the room, too
 		r = enterRoom(t, c, p, "")
 		removed = listen(t.Context(), r, Position{})
 		p.answerHistory(0, `"from":1,"to":0`)
-		p.push(`"messages":[{"room":"team:a","offset":1,"members":[{"user":"bob"},{"user":"me"}]}]`)
+		p.push(`"messages":[{"room":"team:a","offset":1,"members":[{"user":"bob"},{"user":"me"}]}],"expelled":["team:a"]`)
 		p.send(`{"id":%d,"error":{"code":102,"name":"UNKNOWN_TARGET"}}`, p.read().Id)
 		if <-removed.done; !errors.Is(removed.err, &Error{Code: wire.CodeUnknownTarget}) {
 			t.Error(removed.err)

@@ -205,6 +205,8 @@ type Grant struct {
 type Audience struct {
 	State, LastSeen, Status, Devices, Activity, Typing, Receipts *Rule
 	Grants                                                       []Grant
+
+	Add *Rule // who may add the user to rooms that last
 }
 
 func (a Audience) message() *wire.Audience {
@@ -216,7 +218,7 @@ func (a Audience) message() *wire.Audience {
 	}
 	m := &wire.Audience{
 		State: rule(a.State), LastSeen: rule(a.LastSeen), Status: rule(a.Status), Devices: rule(a.Devices),
-		Activity: rule(a.Activity), Typing: rule(a.Typing), Receipts: rule(a.Receipts),
+		Activity: rule(a.Activity), Typing: rule(a.Typing), Receipts: rule(a.Receipts), Add: rule(a.Add),
 	}
 	for _, g := range a.Grants {
 		ttl := uint64(max(g.TTL, 0).Milliseconds())
@@ -235,6 +237,7 @@ func audience(m *wire.Audience) Audience {
 	a := Audience{
 		State: rule(m.GetState()), LastSeen: rule(m.GetLastSeen()), Status: rule(m.GetStatus()), Devices: rule(m.GetDevices()),
 		Activity: rule(m.GetActivity()), Typing: rule(m.GetTyping()), Receipts: rule(m.GetReceipts()),
+		Add: rule(m.GetAdd()),
 	}
 	for _, g := range m.GetGrant() {
 		a.Grants = append(a.Grants, Grant{To: g.GetTo(), Fields: g.GetFields(), TTL: millis(g.GetTtlMs())})

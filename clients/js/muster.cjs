@@ -10,6 +10,7 @@ var MusterError = class extends Error {
 		this.code = e.code || 0;
 		this.retryable = e.retryable || false;
 		this.retryAfterMs = e.retry_after_ms || 0;
+		if (e.data) this.data = e.data;
 		if (e.users) this.users = e.users;
 	}
 };
@@ -148,6 +149,7 @@ var Log = class {
 	#bare = false;
 	#older;
 	#ended = false;
+	#missed = false;
 	constructor(room, after, on) {
 		this.#room = room;
 		this.#on = on;
@@ -179,14 +181,19 @@ var Log = class {
 		if (conn && this.#last !== void 0) this.read(conn);
 	}
 	stands(epoch, head) {
+		if (this.#last !== void 0 && (epoch !== this.#epoch || head > this.#last)) this.missed();
+	}
+	missed() {
 		const conn = this.#on.conn();
-		if (conn && this.#last !== void 0 && (epoch !== this.#epoch || head > this.#last)) this.read(conn);
+		this.#missed = true;
+		if (conn) this.read(conn);
 	}
 	async read(conn) {
 		if (this.#ended || this.#reading === conn) return;
 		this.#reading = conn;
 		try {
 			for (let more = true; more;) {
+				this.#missed = false;
 				const from = this.#last === void 0 ? {} : {
 					after: this.#last,
 					limit: PAGE
@@ -196,7 +203,7 @@ var Log = class {
 					...from
 				});
 				if (this.#reading !== conn) return;
-				more = this.#page(page);
+				more = this.#page(page) || this.#missed;
 			}
 			this.#reading = void 0;
 		} catch (thrown) {
@@ -442,9 +449,10 @@ var Conversations = class {
 			...kept(settings ?? shown ?? {})
 		};
 		row.told = ++this.#clock;
-		if (!shown) this.#on.follow(room, {
+		if (c.large) this.#on.unfollow(room);
+		else this.#on.follow(room, {
 			epoch,
-			offset: this.#early ? this.#early.get(room) ?? head : read
+			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
 		});
 		this.#on.stands(c);
 		const [of, offset] = shown ? [shown.epoch, shown.read] : this.#before[room] ?? ["", 0];
@@ -478,7 +486,7 @@ var Conversations = class {
 			preview,
 			deleted
 		};
-		if (!edits && !entry.members && !entry.changed && !blank(entry)) {
+		if (!edits && (entry.body !== void 0 || deleted)) {
 			now.last = {
 				room,
 				offset,
@@ -2323,8 +2331,10 @@ var Wishes = class {
 			...change,
 			count: room.count
 		});
-		const conn = this.#on.conn();
-		if (push.all && conn) this.#logs.get(push.room)?.read(conn);
+		if (push.all) this.missed(push.room);
+	}
+	missed(room) {
+		this.#logs.get(room)?.missed();
 	}
 	said(entry) {
 		this.#logs.get(entry.room)?.push(entry);
@@ -2381,9 +2391,7 @@ var Muster = class extends Target {
 		room: (event) => this.#emit("room", event),
 		message: (entry) => {
 			this.#conversations.said(entry, true);
-			if (blank(entry)) return;
-			this.#emit("message", entry);
-			if (entry.ended || entry.members?.some(({ user, role }) => user === this.user && !role)) this.#wishes.again(entry.room);
+			if (!blank(entry)) this.#emit("message", entry);
 		},
 		unsent: (...of) => this.#sending.after(...of),
 		changed: ({ id, messages }) => this.#emit("messages", {
@@ -2644,6 +2652,14 @@ var Muster = class extends Target {
 			offset
 		}, {});
 	}
+	cast(to, body, how = {}) {
+		const refused = (error) => error.retryable || this.#error(error);
+		this.#session.conn?.call("cast", {
+			...place(to),
+			body,
+			...how
+		}).catch(refused);
+	}
 	older(room) {
 		return this.#wishes.older(room, (how) => this.history(room, how));
 	}
@@ -2836,6 +2852,9 @@ var Muster = class extends Target {
 			this.#wishes.said(entry);
 		}
 		for (const c of push.conversations ?? []) this.#conversations.push(c);
+		for (const room of push.missed ?? []) this.#wishes.missed(room);
+		for (const room of push.expelled ?? []) this.#wishes.again(room);
+		for (const cast of push.cast ?? []) this.#emit("cast", cast);
 	}
 	#self(self) {
 		if (!self) return;

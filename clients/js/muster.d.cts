@@ -44,6 +44,8 @@ declare class MusterError extends Error {
     clientId?: string;
     /** Of {@link Muster#block}: whom this is about. All others are blocked. */
     users?: string[];
+    /** Of CONFLICT: what there is now, as the command would have answered. */
+    data?: unknown;
     constructor(e: Partial<wire.Error>);
 }
 /** Splits a text frame into its messages, one JSON object a line; lines that are none are skipped. */
@@ -148,6 +150,10 @@ declare class Muster extends Target<MusterEvents> {
     edit({ room, offset }: Pick<Message, "room" | "offset">, body: unknown, how?: Pick<wire.Edit, "preview">): Promise<wire.SendReply>;
     /** Takes back what a message says. Its author can, and who moderates the room. */
     delete({ room, offset }: Pick<Message, "room" | "offset">): Promise<wire.SendReply>;
+    /** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
+    cast(to: string | {
+        user: string;
+    }, body: unknown, how?: Pick<wire.Cast, "key" | "to">): void;
     /** Has a room that was entered show a page more of what was said before. Resolves with whether there is more still. */
     older(room: string): Promise<boolean>;
     /** Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room that was entered comes by itself. */
@@ -329,7 +335,7 @@ declare class View {
     lose(now: number): void;
 }
 /** A room that lasts and that the user belongs to, as it stands on all the user's devices. */
-interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone"> & wire.ConversationSettings>> {
+interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large"> & wire.ConversationSettings>> {
     /** The other user, if the room is one that two have for themselves. */
     readonly user?: string | undefined;
     /** The last message, without its body: `preview` is what lists show. */
@@ -362,6 +368,8 @@ interface MusterEvents {
     };
     /** The list of the user's conversations, after each change: see {@link Muster#conversations}. */
     conversations: readonly Conversation[];
+    /** What somebody else shows in a room that was entered: see {@link Muster#cast}. */
+    cast: wire.CastPush;
     /** A relation changed, by either side or on another device. */
     contact: Contact;
     /** The answer to a ping of ours. */
@@ -524,6 +532,8 @@ export interface Command {
     edit?: Edit;
     delete?: Delete;
     cast?: Cast;
+    histories?: Histories;
+    "room.mute"?: RoomMute;
 }
 /** Reply is one server frame: the answer to a command, a push, or, when empty, the server's ping. */
 export interface Reply {
@@ -570,6 +580,8 @@ export interface Reply {
     edit?: SendReply;
     delete?: SendReply;
     cast?: Empty;
+    histories?: HistoriesReply;
+    "room.mute"?: Empty;
 }
 export type Empty = Record<string, never>;
 /** Error codes and names are append-only; docs/errors.md lists them. */
@@ -657,6 +669,8 @@ export interface ConnectReply {
     outbox?: OutboxPush;
     /** As in the answer to conversations, if connect asked for them. */
     conversations?: ConversationsReply;
+    /** All nodes know rooms that last. Until they do, the commands of such rooms are answered NOT_READY. */
+    made_rooms?: boolean;
 }
 /** Refresh replaces the token of a live session; the user must be the same. */
 export interface Refresh {
@@ -775,6 +789,8 @@ export interface Audience {
     receipts?: Rule;
     /** Directed presence: the fields named are shown to one user for a while. */
     grant?: Grant[];
+    /** Who may add this user to rooms that last. */
+    add?: Rule;
 }
 /** Grant shows fields to one user for a while. */
 export interface Grant {
@@ -870,6 +886,10 @@ export interface RoomState {
     document?: RoomDocument;
     /** The offset of the entry that changed settings or document last. */
     ver?: number;
+    /** This user has asked to join, and no moderator has decided yet. */
+    asking?: boolean;
+    /** Until when this user may not write. */
+    muted_until?: number;
 }
 /** RoomDocument is what an application keeps with a room: JSON objects. */
 export interface RoomDocument {
@@ -896,7 +916,7 @@ export interface RoomSet {
 export interface RoomSettings {
     /** Who may write: members (if absent), moderators or everyone. */
     send?: "members" | "moderators" | "everyone";
-    /** Closed: nobody writes any more, and what was said can still be read. */
+    /** Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read. */
     closed?: boolean;
     /** The least time between two messages of one member; at most 3,600,000. */
     slow_ms?: number;
@@ -904,18 +924,24 @@ export interface RoomSettings {
     keep_ms?: number;
     /** How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that. */
     keep_bytes?: number;
-    /** Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone. */
+    /** Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone. */
     join?: "invite" | "everyone";
+    /** Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may. */
+    enter?: string;
+    /** What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later. */
+    history?: string;
+    /** How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that. */
+    max_members?: number;
 }
 /** RoomJoin makes this user a member, if the room's settings let it. */
 export interface RoomJoin {
     room: string;
 }
-/** RoomQuit ends this user's membership. The owner makes another member the owner first. */
+/** RoomQuit ends this user's membership. It also takes back a request to join. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member. */
 export interface RoomQuit {
     room: string;
 }
-/** RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. */
+/** RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out. */
 export interface RoomAdd {
     room: string;
     /** At most 1,000. */
@@ -923,7 +949,7 @@ export interface RoomAdd {
     /** member, moderator or owner. Absent: member, and who is one already keeps its role. A room has one owner: the one before becomes a moderator. */
     role?: "member" | "moderator" | "owner";
 }
-/** RoomRemove ends memberships. Moderators remove those who have no role but member. */
+/** RoomRemove ends memberships, and declines requests to join. Moderators remove those who have no role but member. */
 export interface RoomRemove {
     room: string;
     /** At most 1,000. */
@@ -931,6 +957,14 @@ export interface RoomRemove {
     /** They cannot join again, members or not. Without it a ban ends. */
     ban?: boolean;
     /** When the ban ends; absent: never. */
+    until?: number;
+}
+/** RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it. */
+export interface RoomMute {
+    room?: string;
+    /** At most 1,000. */
+    users?: string[];
+    /** When they may write again; absent: now. */
     until?: number;
 }
 /** RoomEnd ends a room, for its owner or the application: it has no members any more, and what was said there is gone. For 25 hours its id answers EXPIRED, so that nothing that was on its way to it arrives in another room. */
@@ -946,6 +980,8 @@ export interface RoomMembers {
     limit?: number;
     /** Those who are banned instead. Only moderators see them. */
     banned?: boolean;
+    /** Those who ask to join instead. Only moderators see them. */
+    asking?: boolean;
 }
 export interface RoomMembersReply {
     members: RoomMember[];
@@ -961,6 +997,8 @@ export interface RoomMember {
     since?: number;
     /** When its ban ends; 9007199254740991: never. */
     banned_until?: number;
+    /** Until when it may not write. */
+    muted_until?: number;
 }
 /** Send writes a message into a room. The answer says that it is stored for good. */
 export interface Send {
@@ -977,6 +1015,8 @@ export interface Send {
     mentions?: string[];
     /** What lists of conversations show of it, as plain text; at most 256 characters. They never show a body. */
     preview?: string;
+    /** The last entry that was shown when this was written: as by read. */
+    read?: number;
 }
 /** SendReply is the answer to send, edit and delete: the entry of the log that says so. */
 export interface SendReply {
@@ -1047,6 +1087,22 @@ export interface History {
     /** Instead of room: see send. */
     user?: string;
 }
+/** Histories is history for up to 50 rooms at once: what came after an offset in each. */
+export interface Histories {
+    rooms?: RoomOffset[];
+    /** For each; at most 100, if absent 50. */
+    limit?: number;
+}
+export interface HistoriesReply {
+    /** One for each room, in their order. */
+    pages?: HistoryReply[];
+}
+/** RoomOffset is a place in the log of a room. */
+export interface RoomOffset {
+    room?: string;
+    /** The last entry that is known. */
+    after?: number;
+}
 /** Read says how far the user has read a room, on whichever device. The position only rises. */
 export interface Read {
     room: string;
@@ -1090,6 +1146,8 @@ export interface Conversation {
     gone?: boolean;
     /** The other user, if the room is one that two have for themselves. */
     user?: string;
+    /** It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every 5 s while something is said, and at once when their user is mentioned by name. */
+    large?: boolean;
 }
 /** ConversationSettings are how a user keeps a conversation, on all devices. */
 export interface ConversationSettings {
@@ -1106,7 +1164,7 @@ export interface ConversationSet {
     /** 0: the user wants to be disturbed again. */
     muted_until?: number;
     hidden?: boolean;
-    /** Marked as unread; reading ends it. */
+    /** Marked as unread. The clients end that when the user reads it. */
     marked?: boolean;
     /** Instead of room: see send. */
     user?: string;
@@ -1128,6 +1186,8 @@ export interface HistoryReply {
     began?: number;
     /** Where the log begins: older entries are not kept any more. */
     first?: number;
+    /** Only inside HistoriesReply: why this room could not be read. */
+    error?: Error;
 }
 /** RoomMessage is an entry of a room's log. */
 export interface RoomMessage {
@@ -1162,6 +1222,8 @@ export interface RoomMessage {
     changed?: RoomChange;
     /** Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log. */
     ended?: boolean;
+    /** Not a message: whom it is from asks to join. */
+    asks?: boolean;
 }
 /** RoomChange is what has changed of a room, as given with room.set. */
 export interface RoomChange {
@@ -1173,6 +1235,8 @@ export interface MemberChange {
     user: string;
     /** member, moderator or owner; absent: no member any more */
     role?: "member" | "moderator" | "owner";
+    /** Until when it may not write. */
+    muted_until?: number;
 }
 /** Contact changes the relation to one user, as XMPP's roster does: a contact is someone who may see what is for contacts. */
 export interface Contact {
@@ -1433,6 +1497,10 @@ export interface Push {
     conversations?: Conversation[];
     /** What is shown in rooms that the session is in, and not stored. */
     cast?: CastPush[];
+    /** Rooms that last and that the session has entered, of which it may have missed entries: read on with history. */
+    missed?: string[];
+    /** Rooms that last which the session is not in any more, as its user may not be there. */
+    expelled?: string[];
 }
 }
 /** Of the event `room`: what changed in a room that was entered, or why it could not be and is no longer wanted. */

@@ -12,6 +12,7 @@ var MusterError = class extends Error {
 		this.code = e.code || 0;
 		this.retryable = e.retryable || false;
 		this.retryAfterMs = e.retry_after_ms || 0;
+		if (e.data) this.data = e.data;
 		if (e.users) this.users = e.users;
 	}
 };
@@ -171,6 +172,7 @@ var Log = class {
 	#bare = false;
 	#older;
 	#ended = false;
+	#missed = false;
 	constructor(room, after, on) {
 		this.#room = room;
 		this.#on = on;
@@ -205,8 +207,13 @@ var Log = class {
 	}
 	/** Takes how far the log goes: something may have been missed. */
 	stands(epoch, head) {
+		if (this.#last !== void 0 && (epoch !== this.#epoch || head > this.#last)) this.missed();
+	}
+	/** There may be entries that no push tells of, nor a page that is on its way. */
+	missed() {
 		const conn = this.#on.conn();
-		if (conn && this.#last !== void 0 && (epoch !== this.#epoch || head > this.#last)) this.read(conn);
+		this.#missed = true;
+		if (conn) this.read(conn);
 	}
 	/** Reads on from the last entry until nothing is missing. */
 	async read(conn) {
@@ -214,6 +221,7 @@ var Log = class {
 		this.#reading = conn;
 		try {
 			for (let more = true; more;) {
+				this.#missed = false;
 				const from = this.#last === void 0 ? {} : {
 					after: this.#last,
 					limit: PAGE
@@ -223,7 +231,7 @@ var Log = class {
 					...from
 				});
 				if (this.#reading !== conn) return;
-				more = this.#page(page);
+				more = this.#page(page) || this.#missed;
 			}
 			this.#reading = void 0;
 		} catch (thrown) {
@@ -489,9 +497,10 @@ var Conversations = class {
 			...kept(settings ?? shown ?? {})
 		};
 		row.told = ++this.#clock;
-		if (!shown) this.#on.follow(room, {
+		if (c.large) this.#on.unfollow(room);
+		else this.#on.follow(room, {
 			epoch,
-			offset: this.#early ? this.#early.get(room) ?? head : read
+			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
 		});
 		this.#on.stands(c);
 		const [of, offset] = shown ? [shown.epoch, shown.read] : this.#before[room] ?? ["", 0];
@@ -526,7 +535,7 @@ var Conversations = class {
 			preview,
 			deleted
 		};
-		if (!edits && !entry.members && !entry.changed && !blank(entry)) {
+		if (!edits && (entry.body !== void 0 || deleted)) {
 			now.last = {
 				room,
 				offset,
@@ -2521,8 +2530,10 @@ var Wishes = class {
 			...change,
 			count: room.count
 		});
-		const conn = this.#on.conn();
-		if (push.all && conn) this.#logs.get(push.room)?.read(conn);
+		if (push.all) this.missed(push.room);
+	}
+	missed(room) {
+		this.#logs.get(room)?.missed();
 	}
 	said(entry) {
 		this.#logs.get(entry.room)?.push(entry);
@@ -2585,9 +2596,7 @@ var Muster = class extends Target {
 		room: (event) => this.#emit("room", event),
 		message: (entry) => {
 			this.#conversations.said(entry, true);
-			if (blank(entry)) return;
-			this.#emit("message", entry);
-			if (entry.ended || entry.members?.some(({ user, role }) => user === this.user && !role)) this.#wishes.again(entry.room);
+			if (!blank(entry)) this.#emit("message", entry);
 		},
 		unsent: (...of) => this.#sending.after(...of),
 		changed: ({ id, messages }) => this.#emit("messages", {
@@ -2896,6 +2905,15 @@ var Muster = class extends Target {
 			offset
 		}, {});
 	}
+	/** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
+	cast(to, body, how = {}) {
+		const refused = (error) => error.retryable || this.#error(error);
+		this.#session.conn?.call("cast", {
+			...place(to),
+			body,
+			...how
+		}).catch(refused);
+	}
 	/** Has a room that was entered show a page more of what was said before. Resolves with whether there is more still. */
 	older(room) {
 		return this.#wishes.older(room, (how) => this.history(room, how));
@@ -3113,6 +3131,9 @@ var Muster = class extends Target {
 			this.#wishes.said(entry);
 		}
 		for (const c of push.conversations ?? []) this.#conversations.push(c);
+		for (const room of push.missed ?? []) this.#wishes.missed(room);
+		for (const room of push.expelled ?? []) this.#wishes.again(room);
+		for (const cast of push.cast ?? []) this.#emit("cast", cast);
 	}
 	#self(self) {
 		if (!self) return;

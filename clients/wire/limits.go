@@ -34,6 +34,10 @@ const (
 	MaxKeepMs    = 3650 * 86_400_000
 	MinKeepBytes = 1 << 20
 	MaxKeepBytes = 1 << 40
+	// MaxMembers is the most members that an application can let a room have.
+	MaxMembers = 100_000
+	// MaxHistories is the most rooms in one histories.
+	MaxHistories = 50
 	// MaxMembersPage is the most members in one reply to room.members.
 	MaxMembersPage = 1000
 	// MaxDepth is how deep the JSON of a line may nest.

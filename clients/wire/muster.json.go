@@ -228,6 +228,10 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Delete.AppendJSON(putKey(b, start, `"delete":`))
 	case *Command_Cast:
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
+	case *Command_Histories:
+		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Command_RoomMute:
+		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
 	}
 	return append(b, '}')
 }
@@ -438,6 +442,16 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_Cast{v}
 				f.end("cast", v.decodeJSON(d))
 			}
+		case "histories":
+			if v := new(Histories); f.alone(x.Method == nil, "histories") {
+				x.Method = &Command_Histories{v}
+				f.end("histories", v.decodeJSON(d))
+			}
+		case "room.mute":
+			if v := new(RoomMute); f.alone(x.Method == nil, "room.mute") {
+				x.Method = &Command_RoomMute{v}
+				f.end("room.mute", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -538,6 +552,10 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Delete.AppendJSON(putKey(b, start, `"delete":`))
 	case *Reply_Cast:
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
+	case *Reply_Histories:
+		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Reply_RoomMute:
+		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
 	}
 	return append(b, '}')
 }
@@ -758,6 +776,16 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 				x.Body = &Reply_Cast{v}
 				f.end("cast", v.decodeJSON(d))
 			}
+		case "histories":
+			if v := new(HistoriesReply); f.alone(x.Body == nil, "histories") {
+				x.Body = &Reply_Histories{v}
+				f.end("histories", v.decodeJSON(d))
+			}
+		case "room.mute":
+			if v := new(Empty); f.alone(x.Body == nil, "room.mute") {
+				x.Body = &Reply_RoomMute{v}
+				f.end("room.mute", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -943,6 +971,7 @@ func (x *ConnectReply) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"self":`, x.Self)
 	b = putMessage(b, start, `"outbox":`, x.Outbox)
 	b = putMessage(b, start, `"conversations":`, x.Conversations)
+	b = putBool(b, start, `"made_rooms":`, x.MadeRooms)
 	return append(b, '}')
 }
 
@@ -987,6 +1016,8 @@ func (x *ConnectReply) decodeJSON(d *jx.Decoder) error {
 				x.Conversations = v
 				f.end("conversations", v.decodeJSON(d))
 			}
+		case "made_rooms":
+			f.boolean(14, "made_rooms", &x.MadeRooms)
 		default:
 			f.skip()
 		}
@@ -1415,6 +1446,7 @@ func (x *Audience) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"typing":`, x.Typing)
 	b = putMessage(b, start, `"receipts":`, x.Receipts)
 	b = putMessages(b, start, `"grant":`, x.Grant)
+	b = putMessage(b, start, `"add":`, x.Add)
 	return append(b, '}')
 }
 
@@ -1459,6 +1491,11 @@ func (x *Audience) decodeJSON(d *jx.Decoder) error {
 			}
 		case "grant":
 			messages(&f, 7, "grant", &x.Grant)
+		case "add":
+			if v := new(Rule); f.once(8, "add") {
+				x.Add = v
+				f.end("add", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -1762,6 +1799,8 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"began":`, x.Began)
 	b = putMessage(b, start, `"document":`, x.Document)
 	b = putNumber(b, start, `"ver":`, x.Ver)
+	b = putBool(b, start, `"asking":`, x.Asking)
+	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
 	return append(b, '}')
 }
 
@@ -1795,6 +1834,10 @@ func (x *RoomState) decodeJSON(d *jx.Decoder) error {
 			}
 		case "ver":
 			number(&f, 9, "ver", &x.Ver)
+		case "asking":
+			f.boolean(10, "asking", &x.Asking)
+		case "muted_until":
+			number(&f, 11, "muted_until", &x.MutedUntil)
 		default:
 			f.skip()
 		}
@@ -1887,6 +1930,9 @@ func (x *RoomSettings) AppendJSON(b []byte) []byte {
 	b = putOptional(b, start, `"keep_ms":`, x.KeepMs)
 	b = putOptional(b, start, `"keep_bytes":`, x.KeepBytes)
 	b = putString(b, start, `"join":`, x.Join)
+	b = putString(b, start, `"enter":`, x.Enter)
+	b = putString(b, start, `"history":`, x.History)
+	b = putOptional(b, start, `"max_members":`, x.MaxMembers)
 	return append(b, '}')
 }
 
@@ -1906,6 +1952,12 @@ func (x *RoomSettings) decodeJSON(d *jx.Decoder) error {
 			optional(&f, 4, "keep_bytes", &x.KeepBytes)
 		case "join":
 			f.str(5, "join", &x.Join)
+		case "enter":
+			f.str(6, "enter", &x.Enter)
+		case "history":
+			f.str(7, "history", &x.History)
+		case "max_members":
+			optional(&f, 8, "max_members", &x.MaxMembers)
 		default:
 			f.skip()
 		}
@@ -2025,6 +2077,36 @@ func (x *RoomRemove) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomMute) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putStrings(b, start, `"users":`, x.Users)
+	b = putNumber(b, start, `"until":`, x.Until)
+	return append(b, '}')
+}
+
+func (x *RoomMute) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "users":
+			f.strings(1, "users", &x.Users)
+		case "until":
+			number(&f, 2, "until", &x.Until)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *RoomEnd) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -2059,6 +2141,7 @@ func (x *RoomMembers) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"after":`, x.After)
 	b = putNumber(b, start, `"limit":`, x.Limit)
 	b = putBool(b, start, `"banned":`, x.Banned)
+	b = putBool(b, start, `"asking":`, x.Asking)
 	return append(b, '}')
 }
 
@@ -2074,6 +2157,8 @@ func (x *RoomMembers) decodeJSON(d *jx.Decoder) error {
 			number(&f, 2, "limit", &x.Limit)
 		case "banned":
 			f.boolean(3, "banned", &x.Banned)
+		case "asking":
+			f.boolean(4, "asking", &x.Asking)
 		default:
 			f.skip()
 		}
@@ -2119,6 +2204,7 @@ func (x *RoomMember) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"role":`, x.Role)
 	b = putNumber(b, start, `"since":`, x.Since)
 	b = putNumber(b, start, `"banned_until":`, x.BannedUntil)
+	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
 	return append(b, '}')
 }
 
@@ -2134,6 +2220,8 @@ func (x *RoomMember) decodeJSON(d *jx.Decoder) error {
 			number(&f, 2, "since", &x.Since)
 		case "banned_until":
 			number(&f, 3, "banned_until", &x.BannedUntil)
+		case "muted_until":
+			number(&f, 4, "muted_until", &x.MutedUntil)
 		default:
 			f.skip()
 		}
@@ -2155,6 +2243,7 @@ func (x *Send) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"user":`, x.User)
 	b = putStrings(b, start, `"mentions":`, x.Mentions)
 	b = putString(b, start, `"preview":`, x.Preview)
+	b = putNumber(b, start, `"read":`, x.Read)
 	return append(b, '}')
 }
 
@@ -2176,6 +2265,8 @@ func (x *Send) decodeJSON(d *jx.Decoder) error {
 			f.strings(5, "mentions", &x.Mentions)
 		case "preview":
 			f.str(6, "preview", &x.Preview)
+		case "read":
+			number(&f, 7, "read", &x.Read)
 		default:
 			f.skip()
 		}
@@ -2394,6 +2485,84 @@ func (x *History) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *Histories) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"rooms":`, x.Rooms)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	return append(b, '}')
+}
+
+func (x *Histories) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "rooms":
+			messages(&f, 0, "rooms", &x.Rooms)
+		case "limit":
+			number(&f, 1, "limit", &x.Limit)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *HistoriesReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"pages":`, x.Pages)
+	return append(b, '}')
+}
+
+func (x *HistoriesReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pages":
+			messages(&f, 0, "pages", &x.Pages)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomOffset) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"after":`, x.After)
+	return append(b, '}')
+}
+
+func (x *RoomOffset) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "after":
+			number(&f, 1, "after", &x.After)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Read) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -2495,6 +2664,7 @@ func (x *Conversation) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"settings":`, x.Settings)
 	b = putBool(b, start, `"gone":`, x.Gone)
 	b = putString(b, start, `"user":`, x.User)
+	b = putBool(b, start, `"large":`, x.Large)
 	return append(b, '}')
 }
 
@@ -2530,6 +2700,8 @@ func (x *Conversation) decodeJSON(d *jx.Decoder) error {
 			f.boolean(9, "gone", &x.Gone)
 		case "user":
 			f.str(10, "user", &x.User)
+		case "large":
+			f.boolean(11, "large", &x.Large)
 		default:
 			f.skip()
 		}
@@ -2619,6 +2791,7 @@ func (x *HistoryReply) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"head":`, x.Head)
 	b = putNumber(b, start, `"began":`, x.Began)
 	b = putNumber(b, start, `"first":`, x.First)
+	b = putMessage(b, start, `"error":`, x.Error)
 	return append(b, '}')
 }
 
@@ -2644,6 +2817,11 @@ func (x *HistoryReply) decodeJSON(d *jx.Decoder) error {
 			number(&f, 7, "began", &x.Began)
 		case "first":
 			number(&f, 8, "first", &x.First)
+		case "error":
+			if v := new(Error); f.once(9, "error") {
+				x.Error = v
+				f.end("error", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -2674,6 +2852,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"preview":`, x.Preview)
 	b = putMessage(b, start, `"changed":`, x.RoomChange)
 	b = putBool(b, start, `"ended":`, x.Ended)
+	b = putBool(b, start, `"asks":`, x.Asks)
 	return append(b, '}')
 }
 
@@ -2716,6 +2895,8 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 			}
 		case "ended":
 			f.boolean(15, "ended", &x.Ended)
+		case "asks":
+			f.boolean(16, "asks", &x.Asks)
 		default:
 			f.skip()
 		}
@@ -2765,6 +2946,7 @@ func (x *MemberChange) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putString(b, start, `"user":`, x.User)
 	b = putString(b, start, `"role":`, x.Role)
+	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
 	return append(b, '}')
 }
 
@@ -2776,6 +2958,8 @@ func (x *MemberChange) decodeJSON(d *jx.Decoder) error {
 			f.str(0, "user", &x.User)
 		case "role":
 			f.str(1, "role", &x.Role)
+		case "muted_until":
+			number(&f, 2, "muted_until", &x.MutedUntil)
 		default:
 			f.skip()
 		}
@@ -3617,6 +3801,8 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"messages":`, x.Messages)
 	b = putMessages(b, start, `"conversations":`, x.Conversations)
 	b = putMessages(b, start, `"cast":`, x.Cast)
+	b = putStrings(b, start, `"missed":`, x.Missed)
+	b = putStrings(b, start, `"expelled":`, x.Expelled)
 	return append(b, '}')
 }
 
@@ -3666,6 +3852,10 @@ func (x *Push) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 10, "conversations", &x.Conversations)
 		case "cast":
 			messages(&f, 11, "cast", &x.Cast)
+		case "missed":
+			f.strings(12, "missed", &x.Missed)
+		case "expelled":
+			f.strings(13, "expelled", &x.Expelled)
 		default:
 			f.skip()
 		}

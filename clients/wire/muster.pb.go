@@ -308,6 +308,8 @@ type Command struct {
 	//	*Command_Edit
 	//	*Command_Delete
 	//	*Command_Cast
+	//	*Command_Histories
+	//	*Command_RoomMute
 	Method        isCommand_Method `protobuf_oneof:"method"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -717,6 +719,24 @@ func (x *Command) GetCast() *Cast {
 	return nil
 }
 
+func (x *Command) GetHistories() *Histories {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Histories); ok {
+			return x.Histories
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRoomMute() *RoomMute {
+	if x != nil {
+		if x, ok := x.Method.(*Command_RoomMute); ok {
+			return x.RoomMute
+		}
+	}
+	return nil
+}
+
 type isCommand_Method interface {
 	isCommand_Method()
 }
@@ -881,6 +901,14 @@ type Command_Cast struct {
 	Cast *Cast `protobuf:"bytes,38,opt,name=cast,proto3,oneof"`
 }
 
+type Command_Histories struct {
+	Histories *Histories `protobuf:"bytes,43,opt,name=histories,proto3,oneof"`
+}
+
+type Command_RoomMute struct {
+	RoomMute *RoomMute `protobuf:"bytes,42,opt,name=room_mute,json=room.mute,proto3,oneof"`
+}
+
 func (*Command_Connect) isCommand_Method() {}
 
 func (*Command_Refresh) isCommand_Method() {}
@@ -961,6 +989,10 @@ func (*Command_Delete) isCommand_Method() {}
 
 func (*Command_Cast) isCommand_Method() {}
 
+func (*Command_Histories) isCommand_Method() {}
+
+func (*Command_RoomMute) isCommand_Method() {}
+
 // Reply is one server frame: the answer to a command, a push, or, when empty,
 // the server's ping.
 type Reply struct {
@@ -1010,6 +1042,8 @@ type Reply struct {
 	//	*Reply_Edit
 	//	*Reply_Delete
 	//	*Reply_Cast
+	//	*Reply_Histories
+	//	*Reply_RoomMute
 	Body          isReply_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1437,6 +1471,24 @@ func (x *Reply) GetCast() *Empty {
 	return nil
 }
 
+func (x *Reply) GetHistories() *HistoriesReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Histories); ok {
+			return x.Histories
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetRoomMute() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_RoomMute); ok {
+			return x.RoomMute
+		}
+	}
+	return nil
+}
+
 type isReply_Body interface {
 	isReply_Body()
 }
@@ -1609,6 +1661,14 @@ type Reply_Cast struct {
 	Cast *Empty `protobuf:"bytes,44,opt,name=cast,proto3,oneof"`
 }
 
+type Reply_Histories struct {
+	Histories *HistoriesReply `protobuf:"bytes,49,opt,name=histories,proto3,oneof"`
+}
+
+type Reply_RoomMute struct {
+	RoomMute *Empty `protobuf:"bytes,48,opt,name=room_mute,json=room.mute,proto3,oneof"`
+}
+
 func (*Reply_Error) isReply_Body() {}
 
 func (*Reply_Connect) isReply_Body() {}
@@ -1692,6 +1752,10 @@ func (*Reply_Edit) isReply_Body() {}
 func (*Reply_Delete) isReply_Body() {}
 
 func (*Reply_Cast) isReply_Body() {}
+
+func (*Reply_Histories) isReply_Body() {}
+
+func (*Reply_RoomMute) isReply_Body() {}
 
 type Empty struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2088,6 +2152,8 @@ type ConnectReply struct {
 	Outbox *OutboxPush `protobuf:"bytes,13,opt,name=outbox,proto3" json:"outbox,omitempty"`
 	// As in the answer to conversations, if connect asked for them.
 	Conversations *ConversationsReply `protobuf:"bytes,14,opt,name=conversations,proto3" json:"conversations,omitempty"`
+	// All nodes know rooms that last. Until they do, the commands of such rooms are answered NOT_READY.
+	MadeRooms     bool `protobuf:"varint,15,opt,name=made_rooms,json=madeRooms,proto3" json:"made_rooms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2218,6 +2284,13 @@ func (x *ConnectReply) GetConversations() *ConversationsReply {
 		return x.Conversations
 	}
 	return nil
+}
+
+func (x *ConnectReply) GetMadeRooms() bool {
+	if x != nil {
+		return x.MadeRooms
+	}
+	return false
 }
 
 // Refresh replaces the token of a live session; the user must be the same.
@@ -3084,7 +3157,9 @@ type Audience struct {
 	// Delivered and read.
 	Receipts *Rule `protobuf:"bytes,7,opt,name=receipts,proto3" json:"receipts,omitempty"`
 	// Directed presence: the fields named are shown to one user for a while.
-	Grant         []*Grant `protobuf:"bytes,8,rep,name=grant,proto3" json:"grant,omitempty"`
+	Grant []*Grant `protobuf:"bytes,8,rep,name=grant,proto3" json:"grant,omitempty"`
+	// Who may add this user to rooms that last.
+	Add           *Rule `protobuf:"bytes,9,opt,name=add,proto3" json:"add,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3171,6 +3246,13 @@ func (x *Audience) GetReceipts() *Rule {
 func (x *Audience) GetGrant() []*Grant {
 	if x != nil {
 		return x.Grant
+	}
+	return nil
+}
+
+func (x *Audience) GetAdd() *Rule {
+	if x != nil {
+		return x.Add
 	}
 	return nil
 }
@@ -3774,7 +3856,11 @@ type RoomState struct {
 	// The parts that this user may see.
 	Document *RoomDocument `protobuf:"bytes,9,opt,name=document,proto3" json:"document,omitempty"`
 	// The offset of the entry that changed settings or document last.
-	Ver           uint64 `protobuf:"varint,10,opt,name=ver,proto3" json:"ver,omitempty"`
+	Ver uint64 `protobuf:"varint,10,opt,name=ver,proto3" json:"ver,omitempty"`
+	// This user has asked to join, and no moderator has decided yet.
+	Asking bool `protobuf:"varint,11,opt,name=asking,proto3" json:"asking,omitempty"`
+	// Until when this user may not write.
+	MutedUntil    uint64 `protobuf:"varint,12,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3875,6 +3961,20 @@ func (x *RoomState) GetDocument() *RoomDocument {
 func (x *RoomState) GetVer() uint64 {
 	if x != nil {
 		return x.Ver
+	}
+	return 0
+}
+
+func (x *RoomState) GetAsking() bool {
+	if x != nil {
+		return x.Asking
+	}
+	return false
+}
+
+func (x *RoomState) GetMutedUntil() uint64 {
+	if x != nil {
+		return x.MutedUntil
 	}
 	return 0
 }
@@ -4029,7 +4129,7 @@ type RoomSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Who may write: members (if absent), moderators or everyone.
 	Send string `protobuf:"bytes,1,opt,name=send,proto3" json:"send,omitempty"`
-	// Closed: nobody writes any more, and what was said can still be read.
+	// Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read.
 	Closed *bool `protobuf:"varint,2,opt,name=closed,proto3,oneof" json:"closed,omitempty"`
 	// The least time between two messages of one member; at most 3,600,000.
 	SlowMs *uint64 `protobuf:"varint,3,opt,name=slow_ms,json=slowMs,proto3,oneof" json:"slow_ms,omitempty"`
@@ -4038,8 +4138,15 @@ type RoomSettings struct {
 	// How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an
 	// application can say more than that.
 	KeepBytes *uint64 `protobuf:"varint,11,opt,name=keep_bytes,json=keepBytes,proto3,oneof" json:"keep_bytes,omitempty"`
-	// Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone.
-	Join          string `protobuf:"bytes,4,opt,name=join,proto3" json:"join,omitempty"`
+	// Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it),
+	// friends (whom a member has approved as a contact) or everyone.
+	Join string `protobuf:"bytes,4,opt,name=join,proto3" json:"join,omitempty"`
+	// Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may.
+	Enter string `protobuf:"bytes,5,opt,name=enter,proto3" json:"enter,omitempty"`
+	// What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later.
+	History string `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
+	// How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
+	MaxMembers    *uint32 `protobuf:"varint,7,opt,name=max_members,json=maxMembers,proto3,oneof" json:"max_members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4116,6 +4223,27 @@ func (x *RoomSettings) GetJoin() string {
 	return ""
 }
 
+func (x *RoomSettings) GetEnter() string {
+	if x != nil {
+		return x.Enter
+	}
+	return ""
+}
+
+func (x *RoomSettings) GetHistory() string {
+	if x != nil {
+		return x.History
+	}
+	return ""
+}
+
+func (x *RoomSettings) GetMaxMembers() uint32 {
+	if x != nil && x.MaxMembers != nil {
+		return *x.MaxMembers
+	}
+	return 0
+}
+
 // RoomJoin makes this user a member, if the room's settings let it.
 type RoomJoin struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4161,7 +4289,8 @@ func (x *RoomJoin) GetRoom() string {
 	return ""
 }
 
-// RoomQuit ends this user's membership. The owner makes another member the owner first.
+// RoomQuit ends this user's membership. It also takes back a request to join. After an owner the moderator who has
+// belonged to the room for longest is the owner, or else such a member.
 type RoomQuit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
@@ -4207,6 +4336,7 @@ func (x *RoomQuit) GetRoom() string {
 }
 
 // RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban.
+// Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out.
 type RoomAdd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
@@ -4269,7 +4399,7 @@ func (x *RoomAdd) GetRole() string {
 	return ""
 }
 
-// RoomRemove ends memberships. Moderators remove those who have no role but member.
+// RoomRemove ends memberships, and declines requests to join. Moderators remove those who have no role but member.
 type RoomRemove struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
@@ -4341,6 +4471,69 @@ func (x *RoomRemove) GetUntil() uint64 {
 	return 0
 }
 
+// RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it.
+type RoomMute struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// At most 1,000.
+	Users []string `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
+	// When they may write again; absent: now.
+	Until         uint64 `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomMute) Reset() {
+	*x = RoomMute{}
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomMute) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomMute) ProtoMessage() {}
+
+func (x *RoomMute) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
+func (*RoomMute) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *RoomMute) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomMute) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *RoomMute) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 // RoomEnd ends a room, for its owner or the application: it has no members any more, and what was said there is gone. For 25 hours its id
 // answers EXPIRED, so that nothing that was on its way to it arrives in another room.
 type RoomEnd struct {
@@ -4352,7 +4545,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4364,7 +4557,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4377,7 +4570,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -4396,14 +4589,16 @@ type RoomMembers struct {
 	// At most 1,000; if absent 100.
 	Limit uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	// Those who are banned instead. Only moderators see them.
-	Banned        bool `protobuf:"varint,4,opt,name=banned,proto3" json:"banned,omitempty"`
+	Banned bool `protobuf:"varint,4,opt,name=banned,proto3" json:"banned,omitempty"`
+	// Those who ask to join instead. Only moderators see them.
+	Asking        bool `protobuf:"varint,5,opt,name=asking,proto3" json:"asking,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4415,7 +4610,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4428,7 +4623,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -4459,6 +4654,13 @@ func (x *RoomMembers) GetBanned() bool {
 	return false
 }
 
+func (x *RoomMembers) GetAsking() bool {
+	if x != nil {
+		return x.Asking
+	}
+	return false
+}
+
 type RoomMembersReply struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Members []*RoomMember          `protobuf:"bytes,1,rep,name=members,proto3" json:"members,omitempty"`
@@ -4470,7 +4672,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4482,7 +4684,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4495,7 +4697,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -4521,14 +4723,16 @@ type RoomMember struct {
 	// The offset of the entry that made it a member.
 	Since uint64 `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`
 	// When its ban ends; 9007199254740991: never.
-	BannedUntil   uint64 `protobuf:"varint,4,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
+	BannedUntil uint64 `protobuf:"varint,4,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
+	// Until when it may not write.
+	MutedUntil    uint64 `protobuf:"varint,5,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4540,7 +4744,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4553,7 +4757,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -4584,6 +4788,13 @@ func (x *RoomMember) GetBannedUntil() uint64 {
 	return 0
 }
 
+func (x *RoomMember) GetMutedUntil() uint64 {
+	if x != nil {
+		return x.MutedUntil
+	}
+	return 0
+}
+
 // Send writes a message into a room. The answer says that it is stored for good.
 type Send struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4601,14 +4812,16 @@ type Send struct {
 	// everybody may say it, in a larger one its moderators.
 	Mentions []string `protobuf:"bytes,6,rep,name=mentions,proto3" json:"mentions,omitempty"`
 	// What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
-	Preview       string `protobuf:"bytes,7,opt,name=preview,proto3" json:"preview,omitempty"`
+	Preview string `protobuf:"bytes,7,opt,name=preview,proto3" json:"preview,omitempty"`
+	// The last entry that was shown when this was written: as by read.
+	Read          uint64 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4620,7 +4833,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4633,7 +4846,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Send) GetRoom() string {
@@ -4685,6 +4898,13 @@ func (x *Send) GetPreview() string {
 	return ""
 }
 
+func (x *Send) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
 // SendReply is the answer to send, edit and delete: the entry of the log that says so.
 type SendReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4702,7 +4922,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4714,7 +4934,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4727,7 +4947,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -4778,7 +4998,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4790,7 +5010,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4803,7 +5023,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Edit) GetRoom() string {
@@ -4862,7 +5082,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4874,7 +5094,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4887,7 +5107,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Delete) GetRoom() string {
@@ -4930,7 +5150,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4942,7 +5162,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4955,7 +5175,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Cast) GetRoom() string {
@@ -5011,7 +5231,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5023,7 +5243,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5036,7 +5256,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -5092,7 +5312,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5104,7 +5324,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5117,7 +5337,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *History) GetRoom() string {
@@ -5155,6 +5375,159 @@ func (x *History) GetUser() string {
 	return ""
 }
 
+// Histories is history for up to 50 rooms at once: what came after an offset in each.
+type Histories struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Rooms []*RoomOffset          `protobuf:"bytes,1,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	// For each; at most 100, if absent 50.
+	Limit         uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Histories) Reset() {
+	*x = Histories{}
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Histories) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Histories) ProtoMessage() {}
+
+func (x *Histories) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Histories.ProtoReflect.Descriptor instead.
+func (*Histories) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *Histories) GetRooms() []*RoomOffset {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
+func (x *Histories) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+type HistoriesReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// One for each room, in their order.
+	Pages         []*HistoryReply `protobuf:"bytes,1,rep,name=pages,proto3" json:"pages,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HistoriesReply) Reset() {
+	*x = HistoriesReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HistoriesReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HistoriesReply) ProtoMessage() {}
+
+func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
+func (*HistoriesReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *HistoriesReply) GetPages() []*HistoryReply {
+	if x != nil {
+		return x.Pages
+	}
+	return nil
+}
+
+// RoomOffset is a place in the log of a room.
+type RoomOffset struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The last entry that is known.
+	After         uint64 `protobuf:"varint,2,opt,name=after,proto3" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomOffset) Reset() {
+	*x = RoomOffset{}
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomOffset) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomOffset) ProtoMessage() {}
+
+func (x *RoomOffset) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
+func (*RoomOffset) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *RoomOffset) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomOffset) GetAfter() uint64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
 // Read says how far the user has read a room, on whichever device. The position only rises.
 type Read struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5169,7 +5542,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5181,7 +5554,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5194,7 +5567,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Read) GetRoom() string {
@@ -5231,7 +5604,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5243,7 +5616,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5256,7 +5629,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -5284,7 +5657,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5296,7 +5669,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5309,7 +5682,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -5350,14 +5723,17 @@ type Conversation struct {
 	// The user does not belong to it any more; nothing else is said then.
 	Gone bool `protobuf:"varint,10,opt,name=gone,proto3" json:"gone,omitempty"`
 	// The other user, if the room is one that two have for themselves.
-	User          string `protobuf:"bytes,11,opt,name=user,proto3" json:"user,omitempty"`
+	User string `protobuf:"bytes,11,opt,name=user,proto3" json:"user,omitempty"`
+	// It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every
+	// 5 s while something is said, and at once when their user is mentioned by name.
+	Large         bool `protobuf:"varint,12,opt,name=large,proto3" json:"large,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5369,7 +5745,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5382,7 +5758,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -5462,6 +5838,13 @@ func (x *Conversation) GetUser() string {
 	return ""
 }
 
+func (x *Conversation) GetLarge() bool {
+	if x != nil {
+		return x.Large
+	}
+	return false
+}
+
 // ConversationSettings are how a user keeps a conversation, on all devices.
 type ConversationSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5477,7 +5860,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5489,7 +5872,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5502,7 +5885,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -5533,7 +5916,7 @@ type ConversationSet struct {
 	// 0: the user wants to be disturbed again.
 	MutedUntil *uint64 `protobuf:"varint,2,opt,name=muted_until,json=mutedUntil,proto3,oneof" json:"muted_until,omitempty"`
 	Hidden     *bool   `protobuf:"varint,3,opt,name=hidden,proto3,oneof" json:"hidden,omitempty"`
-	// Marked as unread; reading ends it.
+	// Marked as unread. The clients end that when the user reads it.
 	Marked *bool `protobuf:"varint,4,opt,name=marked,proto3,oneof" json:"marked,omitempty"`
 	// Instead of room: see send.
 	User          string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
@@ -5543,7 +5926,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5555,7 +5938,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5568,7 +5951,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -5623,14 +6006,16 @@ type HistoryReply struct {
 	// Where the epoch began: see the room.
 	Began uint64 `protobuf:"varint,8,opt,name=began,proto3" json:"began,omitempty"`
 	// Where the log begins: older entries are not kept any more.
-	First         uint64 `protobuf:"varint,9,opt,name=first,proto3" json:"first,omitempty"`
+	First uint64 `protobuf:"varint,9,opt,name=first,proto3" json:"first,omitempty"`
+	// Only inside HistoriesReply: why this room could not be read.
+	Error         *Error `protobuf:"bytes,10,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5642,7 +6027,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5655,7 +6040,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -5721,6 +6106,13 @@ func (x *HistoryReply) GetFirst() uint64 {
 	return 0
 }
 
+func (x *HistoryReply) GetError() *Error {
+	if x != nil {
+		return x.Error
+	}
+	return nil
+}
+
 // RoomMessage is an entry of a room's log.
 type RoomMessage struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5754,14 +6146,16 @@ type RoomMessage struct {
 	// Not a message: settings or document have changed, by this much. The other parts of the document are not told of here.
 	RoomChange *RoomChange `protobuf:"bytes,14,opt,name=room_change,json=changed,proto3" json:"room_change,omitempty"`
 	// Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log.
-	Ended         bool `protobuf:"varint,16,opt,name=ended,proto3" json:"ended,omitempty"`
+	Ended bool `protobuf:"varint,16,opt,name=ended,proto3" json:"ended,omitempty"`
+	// Not a message: whom it is from asks to join.
+	Asks          bool `protobuf:"varint,17,opt,name=asks,proto3" json:"asks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5773,7 +6167,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5786,7 +6180,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -5901,6 +6295,13 @@ func (x *RoomMessage) GetEnded() bool {
 	return false
 }
 
+func (x *RoomMessage) GetAsks() bool {
+	if x != nil {
+		return x.Asks
+	}
+	return false
+}
+
 // RoomChange is what has changed of a room, as given with room.set.
 type RoomChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5912,7 +6313,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5924,7 +6325,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5937,7 +6338,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -5959,14 +6360,16 @@ type MemberChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// member, moderator or owner; absent: no member any more
-	Role          string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
+	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
+	// Until when it may not write.
+	MutedUntil    uint64 `protobuf:"varint,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5978,7 +6381,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5991,7 +6394,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -6006,6 +6409,13 @@ func (x *MemberChange) GetRole() string {
 		return x.Role
 	}
 	return ""
+}
+
+func (x *MemberChange) GetMutedUntil() uint64 {
+	if x != nil {
+		return x.MutedUntil
+	}
+	return 0
 }
 
 // Contact changes the relation to one user, as XMPP's roster does: a contact is someone who may see what is for contacts.
@@ -6023,7 +6433,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6035,7 +6445,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6048,7 +6458,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Contact) GetUser() string {
@@ -6075,7 +6485,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6087,7 +6497,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6100,7 +6510,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -6123,7 +6533,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6135,7 +6545,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6148,7 +6558,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -6176,7 +6586,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6188,7 +6598,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6201,7 +6611,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -6238,7 +6648,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6250,7 +6660,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6263,7 +6673,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -6321,7 +6731,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6333,7 +6743,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6346,7 +6756,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Block) GetAdd() []string {
@@ -6388,7 +6798,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6400,7 +6810,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6413,7 +6823,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Publish) GetUser() string {
@@ -6477,7 +6887,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6489,7 +6899,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6502,7 +6912,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -6532,7 +6942,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6544,7 +6954,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6557,7 +6967,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -6592,7 +7002,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6604,7 +7014,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6617,7 +7027,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -6664,7 +7074,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6676,7 +7086,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6689,7 +7099,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Device) GetProvider() string {
@@ -6733,7 +7143,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6745,7 +7155,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6758,7 +7168,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -6811,7 +7221,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6823,7 +7233,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6836,7 +7246,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -6886,7 +7296,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6898,7 +7308,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6911,7 +7321,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -6992,7 +7402,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7004,7 +7414,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7017,7 +7427,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Occupant) GetUser() string {
@@ -7059,7 +7469,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7071,7 +7481,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7084,7 +7494,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -7134,7 +7544,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7146,7 +7556,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7159,7 +7569,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Presence) GetUser() string {
@@ -7270,7 +7680,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7282,7 +7692,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7295,7 +7705,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -7345,7 +7755,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7357,7 +7767,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7370,7 +7780,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -7430,7 +7840,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7442,7 +7852,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7455,7 +7865,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -7518,7 +7928,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7530,7 +7940,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7543,7 +7953,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -7573,7 +7983,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7585,7 +7995,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7598,7 +8008,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -7637,7 +8047,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7649,7 +8059,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7662,7 +8072,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -7703,7 +8113,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7715,7 +8125,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7728,7 +8138,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -7755,14 +8165,18 @@ type Push struct {
 	// Conversations that have changed by more than a new message: read elsewhere, joined, left, set; or the session has missed something there.
 	Conversations []*Conversation `protobuf:"bytes,13,rep,name=conversations,proto3" json:"conversations,omitempty"`
 	// What is shown in rooms that the session is in, and not stored.
-	Cast          []*CastPush `protobuf:"bytes,12,rep,name=cast,proto3" json:"cast,omitempty"`
+	Cast []*CastPush `protobuf:"bytes,12,rep,name=cast,proto3" json:"cast,omitempty"`
+	// Rooms that last and that the session has entered, of which it may have missed entries: read on with history.
+	Missed []string `protobuf:"bytes,14,rep,name=missed,proto3" json:"missed,omitempty"`
+	// Rooms that last which the session is not in any more, as its user may not be there.
+	Expelled      []string `protobuf:"bytes,15,rep,name=expelled,proto3" json:"expelled,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7774,7 +8188,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7787,7 +8201,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -7874,6 +8288,20 @@ func (x *Push) GetCast() []*CastPush {
 	return nil
 }
 
+func (x *Push) GetMissed() []string {
+	if x != nil {
+		return x.Missed
+	}
+	return nil
+}
+
+func (x *Push) GetExpelled() []string {
+	if x != nil {
+		return x.Expelled
+	}
+	return nil
+}
+
 var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 	{
 		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
@@ -7909,7 +8337,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xd4\x0f\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xbf\x10\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12.\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectH\x00R\aconnect\x12.\n" +
@@ -7957,8 +8385,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndH\x00R\broom.end\x12%\n" +
 	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditH\x00R\x04edit\x12+\n" +
 	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteH\x00R\x06delete\x12%\n" +
-	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastH\x00R\x04castB\b\n" +
-	"\x06method\"\xd7\x10\n" +
+	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastH\x00R\x04cast\x124\n" +
+	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesH\x00R\thistories\x123\n" +
+	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.muteB\b\n" +
+	"\x06method\"\xc4\x11\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -8008,7 +8438,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\broom_end\x18) \x01(\v2\x10.muster.v1.EmptyH\x00R\broom.end\x12*\n" +
 	"\x04edit\x18* \x01(\v2\x14.muster.v1.SendReplyH\x00R\x04edit\x12.\n" +
 	"\x06delete\x18+ \x01(\v2\x14.muster.v1.SendReplyH\x00R\x06delete\x12&\n" +
-	"\x04cast\x18, \x01(\v2\x10.muster.v1.EmptyH\x00R\x04castB\x06\n" +
+	"\x04cast\x18, \x01(\v2\x10.muster.v1.EmptyH\x00R\x04cast\x129\n" +
+	"\thistories\x181 \x01(\v2\x19.muster.v1.HistoriesReplyH\x00R\thistories\x120\n" +
+	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.muteB\x06\n" +
 	"\x04body\"\a\n" +
 	"\x05Empty\"\xbd\x01\n" +
 	"\x05Error\x12\x12\n" +
@@ -8042,7 +8474,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\t_grace_ms\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xe7\x03\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x86\x04\n" +
 	"\fConnectReply\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\tR\tsessionId\x12\x18\n" +
@@ -8059,7 +8491,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05rooms\x18\v \x03(\v2\x19.muster.v1.RoomEnterReplyR\x05rooms\x12#\n" +
 	"\x04self\x18\f \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
 	"\x06outbox\x18\r \x01(\v2\x15.muster.v1.OutboxPushR\x06outbox\x12C\n" +
-	"\rconversations\x18\x0e \x01(\v2\x1d.muster.v1.ConversationsReplyR\rconversations\"\x1f\n" +
+	"\rconversations\x18\x0e \x01(\v2\x1d.muster.v1.ConversationsReplyR\rconversations\x12\x1d\n" +
+	"\n" +
+	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\"\x1f\n" +
 	"\aRefresh\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\"%\n" +
 	"\fRefreshReply\x12\x15\n" +
@@ -8112,7 +8546,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\binactive\x18\x01 \x01(\bR\binactive\"0\n" +
 	"\x04Rule\x12\x12\n" +
 	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\"\xde\x02\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\"\x81\x03\n" +
 	"\bAudience\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.muster.v1.RuleR\x05state\x12,\n" +
 	"\tlast_seen\x18\x02 \x01(\v2\x0f.muster.v1.RuleR\blastSeen\x12'\n" +
@@ -8121,7 +8555,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bactivity\x18\x05 \x01(\v2\x0f.muster.v1.RuleR\bactivity\x12'\n" +
 	"\x06typing\x18\x06 \x01(\v2\x0f.muster.v1.RuleR\x06typing\x12+\n" +
 	"\breceipts\x18\a \x01(\v2\x0f.muster.v1.RuleR\breceipts\x12&\n" +
-	"\x05grant\x18\b \x03(\v2\x10.muster.v1.GrantR\x05grant\"V\n" +
+	"\x05grant\x18\b \x03(\v2\x10.muster.v1.GrantR\x05grant\x12!\n" +
+	"\x03add\x18\t \x01(\v2\x0f.muster.v1.RuleR\x03add\"V\n" +
 	"\x05Grant\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\tR\x02to\x12\x16\n" +
 	"\x06fields\x18\x02 \x03(\tR\x06fields\x12\x1a\n" +
@@ -8162,7 +8597,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bsettings\x18\x04 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x12\x12\n" +
 	"\x04room\x18\x05 \x01(\tR\x04room\"\x1d\n" +
 	"\aRoomGet\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"\x9f\x02\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"\xd8\x02\n" +
 	"\tRoomState\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -8174,7 +8609,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05began\x18\b \x01(\x04R\x05began\x123\n" +
 	"\bdocument\x18\t \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x10\n" +
 	"\x03ver\x18\n" +
-	" \x01(\x04R\x03ver\"\x86\x01\n" +
+	" \x01(\x04R\x03ver\x12\x16\n" +
+	"\x06asking\x18\v \x01(\bR\x06asking\x12\x1f\n" +
+	"\vmuted_until\x18\f \x01(\x04R\n" +
+	"mutedUntil\"\x86\x01\n" +
 	"\fRoomDocument\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
@@ -8184,7 +8622,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x123\n" +
 	"\bsettings\x18\x02 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
 	"\bdocument\x18\x03 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x15\n" +
-	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\"\xe5\x01\n" +
+	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\"\xcb\x02\n" +
 	"\fRoomSettings\x12\x12\n" +
 	"\x04send\x18\x01 \x01(\tR\x04send\x12\x1b\n" +
 	"\x06closed\x18\x02 \x01(\bH\x00R\x06closed\x88\x01\x01\x12\x1c\n" +
@@ -8193,13 +8631,18 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	" \x01(\x04H\x02R\x06keepMs\x88\x01\x01\x12\"\n" +
 	"\n" +
 	"keep_bytes\x18\v \x01(\x04H\x03R\tkeepBytes\x88\x01\x01\x12\x12\n" +
-	"\x04join\x18\x04 \x01(\tR\x04joinB\t\n" +
+	"\x04join\x18\x04 \x01(\tR\x04join\x12\x14\n" +
+	"\x05enter\x18\x05 \x01(\tR\x05enter\x12\x18\n" +
+	"\ahistory\x18\x06 \x01(\tR\ahistory\x12$\n" +
+	"\vmax_members\x18\a \x01(\rH\x04R\n" +
+	"maxMembers\x88\x01\x01B\t\n" +
 	"\a_closedB\n" +
 	"\n" +
 	"\b_slow_msB\n" +
 	"\n" +
 	"\b_keep_msB\r\n" +
-	"\v_keep_bytes\"\x1e\n" +
+	"\v_keep_bytesB\x0e\n" +
+	"\f_max_members\"\x1e\n" +
 	"\bRoomJoin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\"\x1e\n" +
 	"\bRoomQuit\x12\x12\n" +
@@ -8213,23 +8656,30 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x10\n" +
 	"\x03ban\x18\x03 \x01(\bR\x03ban\x12\x14\n" +
-	"\x05until\x18\x04 \x01(\x04R\x05until\"\x1d\n" +
+	"\x05until\x18\x04 \x01(\x04R\x05until\"J\n" +
+	"\bRoomMute\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\x12\x14\n" +
+	"\x05until\x18\x03 \x01(\x04R\x05until\"\x1d\n" +
 	"\aRoomEnd\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"e\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"}\n" +
 	"\vRoomMembers\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x16\n" +
-	"\x06banned\x18\x04 \x01(\bR\x06banned\"W\n" +
+	"\x06banned\x18\x04 \x01(\bR\x06banned\x12\x16\n" +
+	"\x06asking\x18\x05 \x01(\bR\x06asking\"W\n" +
 	"\x10RoomMembersReply\x12/\n" +
 	"\amembers\x18\x01 \x03(\v2\x15.muster.v1.RoomMemberR\amembers\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\tR\x04next\"m\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\x8e\x01\n" +
 	"\n" +
 	"RoomMember\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x14\n" +
 	"\x05since\x18\x03 \x01(\x04R\x05since\x12!\n" +
-	"\fbanned_until\x18\x04 \x01(\x04R\vbannedUntil\"\xb6\x01\n" +
+	"\fbanned_until\x18\x04 \x01(\x04R\vbannedUntil\x12\x1f\n" +
+	"\vmuted_until\x18\x05 \x01(\x04R\n" +
+	"mutedUntil\"\xca\x01\n" +
 	"\x04Send\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x18\n" +
@@ -8237,7 +8687,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\breply_to\x18\x04 \x01(\x04R\areplyTo\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1a\n" +
 	"\bmentions\x18\x06 \x03(\tR\bmentions\x12\x18\n" +
-	"\apreview\x18\a \x01(\tR\apreview\"f\n" +
+	"\apreview\x18\a \x01(\tR\apreview\x12\x12\n" +
+	"\x04read\x18\b \x01(\x04R\x04read\"f\n" +
 	"\tSendReply\x12\x1b\n" +
 	"\tclient_id\x18\x01 \x01(\tR\bclientId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x16\n" +
@@ -8272,7 +8723,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06before\x18\x03 \x01(\x04R\x06before\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04userB\b\n" +
-	"\x06_after\"F\n" +
+	"\x06_after\"N\n" +
+	"\tHistories\x12+\n" +
+	"\x05rooms\x18\x01 \x03(\v2\x15.muster.v1.RoomOffsetR\x05rooms\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\"?\n" +
+	"\x0eHistoriesReply\x12-\n" +
+	"\x05pages\x18\x01 \x03(\v2\x17.muster.v1.HistoryReplyR\x05pages\"6\n" +
+	"\n" +
+	"RoomOffset\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x05after\x18\x02 \x01(\x04R\x05after\"F\n" +
 	"\x04Read\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
@@ -8282,7 +8742,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\"g\n" +
 	"\x12ConversationsReply\x12=\n" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\xb5\x02\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\xcb\x02\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -8295,7 +8755,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bsettings\x18\t \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\x12\x12\n" +
 	"\x04gone\x18\n" +
 	" \x01(\bR\x04gone\x12\x12\n" +
-	"\x04user\x18\v \x01(\tR\x04user\"g\n" +
+	"\x04user\x18\v \x01(\tR\x04user\x12\x14\n" +
+	"\x05large\x18\f \x01(\bR\x05large\"g\n" +
 	"\x14ConversationSettings\x12\x1f\n" +
 	"\vmuted_until\x18\x01 \x01(\x04R\n" +
 	"mutedUntil\x12\x16\n" +
@@ -8310,7 +8771,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x05 \x01(\tR\x04userB\x0e\n" +
 	"\f_muted_untilB\t\n" +
 	"\a_hiddenB\t\n" +
-	"\a_marked\"\xe4\x01\n" +
+	"\a_marked\"\x8c\x02\n" +
 	"\fHistoryReply\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -8320,7 +8781,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04more\x18\x06 \x01(\bR\x04more\x12\x12\n" +
 	"\x04head\x18\a \x01(\x04R\x04head\x12\x14\n" +
 	"\x05began\x18\b \x01(\x04R\x05began\x12\x14\n" +
-	"\x05first\x18\t \x01(\x04R\x05first\"\xc6\x03\n" +
+	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
+	"\x05error\x18\n" +
+	" \x01(\v2\x10.muster.v1.ErrorR\x05error\"\xda\x03\n" +
 	"\vRoomMessage\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
@@ -8338,14 +8801,17 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bmentions\x18\r \x03(\tR\bmentions\x12\x18\n" +
 	"\apreview\x18\x0f \x01(\tR\apreview\x123\n" +
 	"\vroom_change\x18\x0e \x01(\v2\x15.muster.v1.RoomChangeR\achanged\x12\x14\n" +
-	"\x05ended\x18\x10 \x01(\bR\x05ended\"v\n" +
+	"\x05ended\x18\x10 \x01(\bR\x05ended\x12\x12\n" +
+	"\x04asks\x18\x11 \x01(\bR\x04asks\"v\n" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
-	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"6\n" +
+	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"W\n" +
 	"\fMemberChange\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04role\x18\x02 \x01(\tR\x04role\"5\n" +
+	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1f\n" +
+	"\vmuted_until\x18\x03 \x01(\x04R\n" +
+	"mutedUntil\"5\n" +
 	"\aContact\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06action\x18\x02 \x01(\tR\x06action\"?\n" +
@@ -8474,7 +8940,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\treconnect\x18\x03 \x01(\bR\treconnect\x12$\n" +
 	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\",\n" +
 	"\x12SessionRevokedPush\x12\x16\n" +
-	"\x06reason\x18\x01 \x01(\tR\x06reason\"\xeb\x04\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\"\x9f\x05\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -8490,7 +8956,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bmessages\x18\n" +
 	" \x03(\v2\x16.muster.v1.RoomMessageR\bmessages\x12=\n" +
 	"\rconversations\x18\r \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12'\n" +
-	"\x04cast\x18\f \x03(\v2\x13.muster.v1.CastPushR\x04cast*\x8a\x01\n" +
+	"\x04cast\x18\f \x03(\v2\x13.muster.v1.CastPushR\x04cast\x12\x16\n" +
+	"\x06missed\x18\x0e \x03(\tR\x06missed\x12\x1a\n" +
+	"\bexpelled\x18\x0f \x03(\tR\bexpelled*\x8a\x01\n" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fSTATE_ONLINE\x10\x01\x12\x0e\n" +
@@ -8536,7 +9004,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 86)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 90)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -8582,53 +9050,57 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*RoomQuit)(nil),                  // 41: muster.v1.RoomQuit
 	(*RoomAdd)(nil),                   // 42: muster.v1.RoomAdd
 	(*RoomRemove)(nil),                // 43: muster.v1.RoomRemove
-	(*RoomEnd)(nil),                   // 44: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 45: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 46: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 47: muster.v1.RoomMember
-	(*Send)(nil),                      // 48: muster.v1.Send
-	(*SendReply)(nil),                 // 49: muster.v1.SendReply
-	(*Edit)(nil),                      // 50: muster.v1.Edit
-	(*Delete)(nil),                    // 51: muster.v1.Delete
-	(*Cast)(nil),                      // 52: muster.v1.Cast
-	(*CastPush)(nil),                  // 53: muster.v1.CastPush
-	(*History)(nil),                   // 54: muster.v1.History
-	(*Read)(nil),                      // 55: muster.v1.Read
-	(*Conversations)(nil),             // 56: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 57: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 58: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 59: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 60: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 61: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 62: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 63: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 64: muster.v1.MemberChange
-	(*Contact)(nil),                   // 65: muster.v1.Contact
-	(*ContactReply)(nil),              // 66: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 67: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 68: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 69: muster.v1.ContactRow
-	(*Block)(nil),                     // 70: muster.v1.Block
-	(*Publish)(nil),                   // 71: muster.v1.Publish
-	(*PublishReply)(nil),              // 72: muster.v1.PublishReply
-	(*Ack)(nil),                       // 73: muster.v1.Ack
-	(*NotifyWhen)(nil),                // 74: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 75: muster.v1.Device
-	(*OutboxPush)(nil),                // 76: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 77: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 78: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 79: muster.v1.Occupant
-	(*DeviceState)(nil),               // 80: muster.v1.DeviceState
-	(*Presence)(nil),                  // 81: muster.v1.Presence
-	(*Self)(nil),                      // 82: muster.v1.Self
-	(*TypingPush)(nil),                // 83: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 84: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 85: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 86: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 87: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 88: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 89: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 90: google.protobuf.FieldOptions
+	(*RoomMute)(nil),                  // 44: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 45: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 46: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 47: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 48: muster.v1.RoomMember
+	(*Send)(nil),                      // 49: muster.v1.Send
+	(*SendReply)(nil),                 // 50: muster.v1.SendReply
+	(*Edit)(nil),                      // 51: muster.v1.Edit
+	(*Delete)(nil),                    // 52: muster.v1.Delete
+	(*Cast)(nil),                      // 53: muster.v1.Cast
+	(*CastPush)(nil),                  // 54: muster.v1.CastPush
+	(*History)(nil),                   // 55: muster.v1.History
+	(*Histories)(nil),                 // 56: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 57: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 58: muster.v1.RoomOffset
+	(*Read)(nil),                      // 59: muster.v1.Read
+	(*Conversations)(nil),             // 60: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 61: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 62: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 63: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 64: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 65: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 66: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 67: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 68: muster.v1.MemberChange
+	(*Contact)(nil),                   // 69: muster.v1.Contact
+	(*ContactReply)(nil),              // 70: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 71: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 72: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 73: muster.v1.ContactRow
+	(*Block)(nil),                     // 74: muster.v1.Block
+	(*Publish)(nil),                   // 75: muster.v1.Publish
+	(*PublishReply)(nil),              // 76: muster.v1.PublishReply
+	(*Ack)(nil),                       // 77: muster.v1.Ack
+	(*NotifyWhen)(nil),                // 78: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 79: muster.v1.Device
+	(*OutboxPush)(nil),                // 80: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 81: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 82: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 83: muster.v1.Occupant
+	(*DeviceState)(nil),               // 84: muster.v1.DeviceState
+	(*Presence)(nil),                  // 85: muster.v1.Presence
+	(*Self)(nil),                      // 86: muster.v1.Self
+	(*TypingPush)(nil),                // 87: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 88: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 89: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 90: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 91: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 92: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 93: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 94: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -8647,144 +9119,152 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	29,  // 13: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	31,  // 14: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	32,  // 15: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	65,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	67,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	70,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
-	71,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	73,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	74,  // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	75,  // 22: muster.v1.Command.device:type_name -> muster.v1.Device
+	69,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	71,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	74,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
+	75,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	77,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	78,  // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	79,  // 22: muster.v1.Command.device:type_name -> muster.v1.Device
 	34,  // 23: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	35,  // 24: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	48,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
-	54,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
+	49,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
+	55,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
 	40,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
 	41,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
 	42,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
 	43,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	45,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	55,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
-	56,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	60,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	46,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	59,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
+	60,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	64,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	38,  // 35: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	44,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	50,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	51,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	52,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	7,   // 40: muster.v1.Reply.error:type_name -> muster.v1.Error
-	10,  // 41: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	12,  // 42: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	6,   // 43: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	15,  // 44: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	17,  // 45: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	19,  // 46: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	6,   // 47: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	6,   // 48: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	6,   // 49: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	6,   // 50: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	6,   // 51: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	6,   // 52: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	6,   // 53: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	30,  // 54: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	6,   // 55: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	33,  // 56: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	66,  // 57: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	68,  // 58: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	6,   // 59: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	72,  // 60: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	6,   // 61: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	6,   // 62: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	6,   // 63: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	89,  // 64: muster.v1.Reply.push:type_name -> muster.v1.Push
-	36,  // 65: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	36,  // 66: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	49,  // 67: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	61,  // 68: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	36,  // 69: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	6,   // 70: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	36,  // 71: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	36,  // 72: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	46,  // 73: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	58,  // 74: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	57,  // 75: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	6,   // 76: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 77: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	6,   // 78: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	49,  // 79: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	49,  // 80: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	6,   // 81: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	1,   // 82: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	29,  // 83: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	9,   // 84: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	81,  // 85: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	30,  // 86: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	82,  // 87: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	76,  // 88: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	57,  // 89: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	81,  // 90: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	81,  // 91: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	25,  // 92: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	25,  // 93: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	25,  // 94: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	25,  // 95: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	25,  // 96: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	25,  // 97: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	25,  // 98: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	27,  // 99: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	79,  // 100: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	7,   // 101: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	79,  // 102: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	39,  // 103: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	39,  // 104: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	37,  // 105: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	39,  // 106: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 107: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	47,  // 108: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	58,  // 109: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	62,  // 110: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	59,  // 111: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	62,  // 112: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	64,  // 113: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	63,  // 114: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	39,  // 115: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 116: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	69,  // 117: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	69,  // 118: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	78,  // 119: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	77,  // 120: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 121: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 122: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 123: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 124: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 125: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	80,  // 126: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 127: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	81,  // 128: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 129: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 130: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	79,  // 131: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	79,  // 132: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	85,  // 133: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 134: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	81,  // 135: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	82,  // 136: muster.v1.Push.self:type_name -> muster.v1.Self
-	83,  // 137: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	84,  // 138: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	86,  // 139: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	87,  // 140: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	88,  // 141: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	76,  // 142: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	69,  // 143: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	62,  // 144: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	58,  // 145: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	53,  // 146: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	90,  // 147: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	90,  // 148: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	149, // [149:149] is the sub-list for method output_type
-	149, // [149:149] is the sub-list for method input_type
-	149, // [149:149] is the sub-list for extension type_name
-	147, // [147:149] is the sub-list for extension extendee
-	0,   // [0:147] is the sub-list for field type_name
+	45,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	51,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	52,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	53,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	56,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	44,  // 41: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	7,   // 42: muster.v1.Reply.error:type_name -> muster.v1.Error
+	10,  // 43: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	12,  // 44: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	6,   // 45: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	15,  // 46: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	17,  // 47: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	19,  // 48: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	6,   // 49: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	6,   // 50: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	6,   // 51: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	6,   // 52: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	6,   // 53: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	6,   // 54: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	6,   // 55: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	30,  // 56: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	6,   // 57: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	33,  // 58: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	70,  // 59: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	72,  // 60: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	6,   // 61: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	76,  // 62: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	6,   // 63: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	6,   // 64: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	6,   // 65: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	93,  // 66: muster.v1.Reply.push:type_name -> muster.v1.Push
+	36,  // 67: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	36,  // 68: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	50,  // 69: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	65,  // 70: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	36,  // 71: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	6,   // 72: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	36,  // 73: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	36,  // 74: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	47,  // 75: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	62,  // 76: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	61,  // 77: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	6,   // 78: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 79: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	6,   // 80: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	50,  // 81: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	50,  // 82: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	6,   // 83: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	57,  // 84: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	6,   // 85: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	1,   // 86: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	29,  // 87: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	9,   // 88: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	85,  // 89: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	30,  // 90: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	86,  // 91: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	80,  // 92: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	61,  // 93: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	85,  // 94: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	85,  // 95: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	25,  // 96: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	25,  // 97: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	25,  // 98: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	25,  // 99: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	25,  // 100: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	25,  // 101: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	25,  // 102: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	27,  // 103: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	25,  // 104: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	83,  // 105: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	7,   // 106: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	83,  // 107: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	39,  // 108: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	39,  // 109: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	37,  // 110: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	39,  // 111: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 112: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	48,  // 113: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	58,  // 114: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	65,  // 115: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	62,  // 116: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	66,  // 117: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	63,  // 118: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	66,  // 119: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 120: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	68,  // 121: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	67,  // 122: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	39,  // 123: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 124: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	73,  // 125: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	73,  // 126: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	82,  // 127: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	81,  // 128: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 129: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 130: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 131: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 132: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 133: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	84,  // 134: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 135: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	85,  // 136: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 137: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 138: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	83,  // 139: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	83,  // 140: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	89,  // 141: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 142: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	85,  // 143: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	86,  // 144: muster.v1.Push.self:type_name -> muster.v1.Self
+	87,  // 145: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	88,  // 146: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	90,  // 147: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	91,  // 148: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	92,  // 149: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	80,  // 150: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	73,  // 151: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	66,  // 152: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	62,  // 153: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	54,  // 154: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	94,  // 155: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	94,  // 156: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	157, // [157:157] is the sub-list for method output_type
+	157, // [157:157] is the sub-list for method input_type
+	157, // [157:157] is the sub-list for extension type_name
+	155, // [155:157] is the sub-list for extension extendee
+	0,   // [0:155] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -8833,6 +9313,8 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Edit)(nil),
 		(*Command_Delete)(nil),
 		(*Command_Cast)(nil),
+		(*Command_Histories)(nil),
+		(*Command_RoomMute)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{
 		(*Reply_Error)(nil),
@@ -8877,21 +9359,23 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Edit)(nil),
 		(*Reply_Delete)(nil),
 		(*Reply_Cast)(nil),
+		(*Reply_Histories)(nil),
+		(*Reply_RoomMute)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[12].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[17].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[50].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[56].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[51].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[60].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   86,
+			NumMessages:   90,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

@@ -29,6 +29,9 @@ func tokenCommand() *cobra.Command {
 			if cmd.Flags().Changed("caps") && who.Caps == nil {
 				who.Caps = []string{} // --caps= allows nothing
 			}
+			if cmd.Flags().Changed("only") && who.Only == nil {
+				who.Only = []string{}
+			}
 			token, err := cfg.Sign(who, ttl)
 			if err != nil {
 				return err
@@ -41,6 +44,8 @@ func tokenCommand() *cobra.Command {
 	cmd.Flags().StringVar(&who.App, "app", "", "the application (tenant) the user belongs to (default: "+auth.DefaultApp+")")
 	cmd.Flags().StringVar(&who.Device, "device", "", "the only device that may use the token")
 	cmd.Flags().Var((*listFlag)(&who.Caps), "caps", "the methods the client may use, such as *,publish (default: all but publish and, unless the server has --client-rooms, what makes or changes rooms that last)")
+	cmd.Flags().Var((*listFlag)(&who.Only), "only", "the only rooms that the client has to do with, such as support:*")
+	cmd.Flags().DurationVar(&who.Guest, "guest", 0, "erase the user when it has stayed away for so long")
 	cmd.Flags().DurationVar(&ttl, "ttl", time.Hour, "how long the token is valid")
 	return cmd
 }

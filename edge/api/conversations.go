@@ -69,7 +69,7 @@ func (a *API) conversations(ctx context.Context, in *conversationsRequest) (out 
 		mu.Lock()
 		defer mu.Unlock()
 		f := down.GetFollowing()
-		request.Stand(all, f)
+		request.Stand(all, request.Followed(f))
 		err = cmp.Or(err, failed, coreError(f.GetCode(), f.GetMessage()))
 	})
 	out.of = request.Page(&wire.Conversations{Before: in.Before, Limit: in.Limit}, all)

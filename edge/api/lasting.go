@@ -70,6 +70,7 @@ type membersRequest struct {
 	After  string `query:"after" maxLength:"128" doc:"Continue after this id"`
 	Limit  uint32 `query:"limit" maximum:"1000" default:"100"`
 	Banned bool   `query:"banned" doc:"Those who are banned instead"`
+	Asking bool   `query:"asking" doc:"Those who ask to join instead"`
 }
 
 type addRequest struct {
@@ -128,6 +129,7 @@ func (a *API) members(tags []string) {
 	handle(a, op("members", http.MethodGet, "/v1/rooms/{room}/members", "Who belongs to a room", ""), a.listMembers)
 	handle(a, op("add-members", http.MethodPost, "/v1/rooms/{room}/members", "Add members, or change their roles", ""), a.addMembers)
 	handle(a, op("remove-members", http.MethodPost, "/v1/rooms/{room}/members/remove", "Remove members, or ban users", "They are out of the room at once, and can read nothing of it any more."), a.removeMembers)
+	handle(a, op("mute-members", http.MethodPost, "/v1/rooms/{room}/members/mute", "Keep members from writing for a time", ""), a.muteMembers)
 	handle(a, op("join-room", http.MethodPost, "/v1/rooms/{room}/join", "Make a user a member", "As the user would: the log says that it joined."), a.joinRoom)
 	handle(a, op("quit-room", http.MethodPost, "/v1/rooms/{room}/quit", "End a user's membership", "As the user would: the log says that it left."), a.quitRoom)
 }
@@ -204,7 +206,7 @@ func (a *API) history(ctx context.Context, in *historyRequest) (out reply[wire.H
 }
 
 func (a *API) listMembers(ctx context.Context, in *membersRequest) (out reply[wire.RoomMembersReply, *wire.RoomMembersReply], err error) {
-	m := &wire.RoomMembers{Room: in.Room, After: in.After, Limit: in.Limit, Banned: in.Banned}
+	m := &wire.RoomMembers{Room: in.Room, After: in.After, Limit: in.Limit, Banned: in.Banned, Asking: in.Asking}
 	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}})
 	out.of = r.GetRoomMembers()
 	return out, err
@@ -224,6 +226,18 @@ func (a *API) removeMembers(ctx context.Context, in *removeRequest) (out reply[w
 	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
 	out.of = r.GetRoomRemove()
 	return out, err
+}
+
+type muteRequest struct {
+	LastingPath
+	Body inRoom[wire.RoomMute, *wire.RoomMute]
+}
+
+func (a *API) muteMembers(ctx context.Context, in *muteRequest) (empty, error) {
+	m := in.Body.of
+	m.Room = in.Room
+	_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
+	return empty{}, err
 }
 
 func (a *API) joinRoom(ctx context.Context, in *LastingPath) (out reply[wire.RoomState, *wire.RoomState], err error) {

@@ -35,6 +35,7 @@ type audienceRequest struct {
 		Activity *Rule   `json:"activity,omitempty"`
 		Typing   *Rule   `json:"typing,omitempty"`
 		Receipts *Rule   `json:"receipts,omitempty"`
+		Add      *Rule   `json:"add,omitempty" doc:"Who may add the user to rooms that last"`
 		Grant    []Grant `json:"grant,omitempty" maxItems:"100" nullable:"false"`
 	}
 }
@@ -73,7 +74,7 @@ func (a *API) setAudience(ctx context.Context, in *audienceRequest) (empty, erro
 	b := &in.Body
 	m := &wire.Audience{
 		State: b.State.in(), LastSeen: b.LastSeen.in(), Status: b.Status.in(), Devices: b.Devices.in(),
-		Activity: b.Activity.in(), Typing: b.Typing.in(), Receipts: b.Receipts.in(),
+		Activity: b.Activity.in(), Typing: b.Typing.in(), Receipts: b.Receipts.in(), Add: b.Add.in(),
 	}
 	for _, g := range b.Grant {
 		ttl := uint64(g.TTLMs)

@@ -25,7 +25,8 @@ var protocol = sync.OnceValue(func() (names []string) {
 // rooms are the methods that make and change rooms that last. Tokens were given out before there were such rooms, so only these names
 // themselves allow them, or the server for all tokens without caps.
 var rooms = []string{
-	"room.create", "room.join", "room.quit", "room.add", "room.remove", "room.set", "room.end", "send", "edit", "delete", "cast",
+	"room.create", "room.join", "room.quit", "room.add", "room.remove", "room.set", "room.end", "room.mute",
+	"send", "edit", "delete", "cast",
 }
 
 // named reports that only its own name allows a method: it changes what others have.

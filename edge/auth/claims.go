@@ -47,6 +47,8 @@ type Claims struct {
 	Info  json.RawMessage // info: any JSON value of at most MaxInfo bytes, nil if absent
 	Watch []string        // watch: users the session watches from the start
 	Rooms []string        // rooms: rooms the session enters at the start
+	Only  []string        // only: the rooms, or kinds as kind:*, that the bearer is confined to; nil: it is not
+	Guest time.Duration   // guest_ms: the user is erased when it has stayed away for so long
 }
 
 const wantID = "want 1 to 128 of A-Z a-z 0-9 . _ @ + = -"
@@ -55,6 +57,7 @@ const wantID = "want 1 to 128 of A-Z a-z 0-9 . _ @ + = -"
 var known = map[string]uint16{
 	"app": 1 << 1, "dev": 1 << 2, "jti": 1 << 3, "iss": 1 << 4, "aud": 1 << 5, "iat": 1 << 6,
 	"nbf": 1 << 7, "exp": 1 << 8, "caps": 1 << 9, "info": 1 << 10, "watch": 1 << 11, "rooms": 1 << 12,
+	"only": 1 << 13, "guest_ms": 1 << 14,
 }
 
 // payload is the claims as golang-jwt reads and validates them.
@@ -168,9 +171,30 @@ func (c *Claims) set(name string, raw []byte) (err error) {
 	case "watch":
 		c.Watch, err = ids(raw, MaxWatch, wire.ValidUser, wire.WantUser)
 	case "rooms":
-		c.Rooms, err = ids(raw, MaxRooms, wire.ValidID, wantID)
+		c.Rooms, err = ids(raw, MaxRooms, anyRoom, wantID)
+	case "only":
+		c.Only, err = ids(raw, MaxRooms, roomOrKind, "want a room, or a kind such as support:*")
+	case "guest_ms":
+		c.Guest, err = stay(raw)
 	}
 	return err
+}
+
+func anyRoom(s string) bool { return wire.ValidID(s) || wire.ValidRoom(s) }
+
+func roomOrKind(s string) bool {
+	kind, all := strings.CutSuffix(s, ":*")
+	return anyRoom(s) || all && wire.ValidRoom(kind+":x")
+}
+
+// stay reads how long a guest is kept.
+func stay(raw []byte) (time.Duration, error) {
+	const least, most = 60_000, 365 * 86_400_000
+	ms, err := strconv.ParseFloat(string(raw), 64)
+	if err != nil || ms < least || ms > most {
+		return 0, fmt.Errorf("want a number of ms, from %d (a minute) to %d (a year)", least, most)
+	}
+	return time.Duration(ms) * time.Millisecond, nil
 }
 
 func id(raw []byte) (string, error) {

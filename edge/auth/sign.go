@@ -37,6 +37,8 @@ func Sign(key Key, c Claims) (string, error) {
 	put("info", c.Info, c.Info != nil)
 	put("watch", c.Watch, c.Watch != nil)
 	put("rooms", c.Rooms, c.Rooms != nil)
+	put("only", c.Only, c.Only != nil)
+	put("guest_ms", c.Guest.Milliseconds(), c.Guest != 0)
 	body[c.userClaim()] = c.User
 	data, err := json.Marshal(body)
 	if err != nil {

@@ -29,7 +29,7 @@ func rules(a *wire.Audience) []struct {
 	}{
 		{presence.FieldState, &a.State}, {presence.FieldLastSeen, &a.LastSeen}, {presence.FieldStatus, &a.Status},
 		{presence.FieldDevices, &a.Devices}, {presence.FieldActivity, &a.Activity}, {presence.FieldTyping, &a.Typing},
-		{presence.FieldReceipts, &a.Receipts},
+		{presence.FieldReceipts, &a.Receipts}, {presence.FieldAdd, &a.Add},
 	}
 }
 
@@ -62,6 +62,9 @@ func AudienceOf(a *link.Audience) *wire.Audience {
 const maxListed = 1000 // users in one rule
 
 func checkAudience(from Caller, m *wire.Audience) *Fault {
+	if m.Add != nil && !from.AnyUser() {
+		return NotUpgraded("audience.add")
+	}
 	for _, r := range rules(m) {
 		if *r.rule == nil {
 			continue

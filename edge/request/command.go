@@ -37,6 +37,7 @@ type Command struct {
 	answer func(*wire.Command, *link.Down) *wire.Reply
 	done   *wire.Reply // says no more than that it is done
 	input  func(*wire.Command) int64
+	room   func(Caller, *wire.Command) string // that lasts, and answers it; nil: none does
 }
 
 // Of finds the line of a command.
@@ -116,10 +117,11 @@ func act[M any](name, http string, of func(*wire.Command) M, check func(Caller, 
 func room[M any](name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, id func(Caller, M) (string, string)) *Command {
 	l := core(name, http, of, func(from Caller, m M) *Fault {
 		if !from.AnyUser() {
-			return &Fault{wire.CodeNotReady, name + ": rooms that last are known when all nodes are upgraded", Upgrading}
+			return NotUpgraded(name)
 		}
 		return check(from, m)
 	})
+	l.room = func(from Caller, c *wire.Command) string { room, _ := id(from, of(c)); return room }
 	ask := l.asks[0]
 	l.asks[0] = func(from Caller, c *wire.Command) *link.Up {
 		up, client := ask(from, c), ""

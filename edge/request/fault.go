@@ -39,6 +39,11 @@ func Denied(why string) *Fault { return &Fault{Code: wire.CodePermissionDenied, 
 // Upgrading is when to ask again for what not all nodes know yet.
 const Upgrading = 5 * time.Second
 
+// NotUpgraded is the fault of what has to do with rooms that last while some node does not know them.
+func NotUpgraded(what string) *Fault {
+	return &Fault{wire.CodeNotReady, what + ": rooms that last are known when all nodes are upgraded", Upgrading}
+}
+
 // User says why an id can name no user, or not yet; nil: it can. Nodes of the build before take only those of wire.ValidID, so others wait
 // until all know them, which any reports.
 func User(id string, any func() bool) *Fault {

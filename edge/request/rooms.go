@@ -76,19 +76,24 @@ func checkCreate(from Caller, m *wire.RoomCreate) *Fault {
 	if bad := from.users("room.create.members", m.Members); bad != nil {
 		return bad
 	}
-	return checkSettings(m.Settings).In("room.create.settings")
+	return Settings(m.Room, m.Settings).In("room.create.settings")
 }
 
-func checkSettings(m *wire.RoomSettings) *Fault {
-	switch m.GetJoin() {
-	case "", "invite", "everyone":
-	default:
-		return Bad("join: want invite or everyone")
+// Settings says what is wrong with those of a room; of is its id, or its kind.
+func Settings(of string, m *wire.RoomSettings) *Fault {
+	if kind, _, _ := strings.Cut(of, ":"); kind == wire.DirectKind && m.GetJoin()+m.GetSend()+m.GetEnter() != "" {
+		return Bad("a room for two is theirs alone")
 	}
-	switch m.GetSend() {
-	case "", "members", "moderators", "everyone":
-	default:
-		return Bad("send: want members, moderators or everyone")
+	if bad := cmp.Or(
+		oneOf(m.GetJoin(), "invite", "ask", "friends", "everyone").In("join"),
+		oneOf(m.GetSend(), "members", "moderators", "everyone").In("send"),
+		oneOf(m.GetEnter(), "members", "moderators", "everyone").In("enter"),
+		oneOf(m.GetHistory(), "all", "since_join").In("history"),
+	); bad != nil {
+		return bad
+	}
+	if n := m.GetMaxMembers(); m != nil && m.MaxMembers != nil && (n < 1 || n > wire.MaxMembers) {
+		return Bad("max_members: want 1 to %d", wire.MaxMembers)
 	}
 	if m.GetSlowMs() > wire.MaxSlow {
 		return Bad("slow_ms: want at most %d", wire.MaxSlow)
@@ -100,6 +105,14 @@ func checkSettings(m *wire.RoomSettings) *Fault {
 		return Bad("keep_bytes: want %d to %d", wire.MinKeepBytes, wire.MaxKeepBytes)
 	}
 	return nil
+}
+
+// oneOf says that a word is none of some. It may be absent.
+func oneOf(word string, of ...string) *Fault {
+	if word == "" || slices.Contains(of, word) {
+		return nil
+	}
+	return Bad("want %s or %s", strings.Join(of[:len(of)-1], ", "), of[len(of)-1])
 }
 
 func checkRoomGet(_ Caller, m *wire.RoomGet) *Fault { return madeRoom(m.Room).In("room.get.room") }
@@ -191,60 +204,24 @@ func checkHistory(from Caller, m *wire.History) *Fault {
 	return roomOrUser(from, m.Room, m.User).In("history")
 }
 
+func checkHistories(from Caller, m *wire.Histories) *Fault {
+	switch {
+	case !from.AnyUser():
+		return NotUpgraded("histories")
+	case len(m.Rooms) == 0:
+		return Bad("histories.rooms: missing")
+	case len(m.Rooms) > wire.MaxHistories:
+		return Over("histories.rooms: more than %d", wire.MaxHistories)
+	case slices.ContainsFunc(m.Rooms, func(at *wire.RoomOffset) bool { return !wire.ValidRoom(at.Room) }):
+		return Bad("histories.rooms: " + wantRoom)
+	}
+	return nil
+}
+
 func checkRead(from Caller, m *wire.Read) *Fault { return roomOrUser(from, m.Room, m.User).In("read") }
 
 func checkConversation(from Caller, m *wire.ConversationSet) *Fault {
 	return roomOrUser(from, m.Room, m.User).In("conversation")
-}
-
-// ListOf asks for a user's list of conversations: which there are, and how the user keeps them. How they stand the rooms know.
-func ListOf(app, user string) *link.Up {
-	said, _ := proto.Marshal(&wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}})
-	return &link.Up{Shard: link.ShardOf(app, link.KindUser, user), Body: &link.Up_Act{Act: &link.Act{
-		App: app, User: user, List: true, What: &link.Act_Command{Command: said},
-	}}}
-}
-
-// Listed is the answer to ListOf.
-func Listed(d *link.Down) []*wire.Conversation {
-	r := &wire.Reply{}
-	_ = proto.Unmarshal(d.GetActed().GetReply(), r) // a core writes it
-	return r.GetConversations().GetConversations()
-}
-
-// Stand adds to a user's conversations what their rooms have answered. Those that the user does not belong to any more go.
-func Stand(all map[string]*wire.Conversation, f *link.Following) {
-	push := &wire.Push{}
-	_ = proto.Unmarshal(f.GetPush(), push) // a core writes it
-	for _, c := range push.Conversations {
-		if c.Gone {
-			delete(all, c.Room)
-			continue
-		}
-		c.Settings = all[c.Room].GetSettings()
-		all[c.Room] = c
-	}
-}
-
-// Page is a part of a user's conversations, the latest first.
-func Page(m *wire.Conversations, all map[string]*wire.Conversation) *wire.ConversationsReply {
-	r := &wire.ConversationsReply{}
-	for _, c := range all {
-		if m.GetBefore() == 0 || c.At < m.GetBefore() {
-			r.Conversations = append(r.Conversations, c)
-		}
-	}
-	slices.SortFunc(r.Conversations, func(a, b *wire.Conversation) int {
-		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Room, b.Room))
-	})
-	n := int(min(cmp.Or(m.GetLimit(), wire.MaxConversations), wire.MaxConversations))
-	for n < len(r.Conversations) && r.Conversations[n].At == r.Conversations[n-1].At {
-		n++ // the next page begins before that time
-	}
-	if len(r.Conversations) > n {
-		r.Conversations, r.More = r.Conversations[:n], true
-	}
-	return r
 }
 
 // oneself checks a command that is about the caller.
@@ -259,13 +236,10 @@ func checkJoin(from Caller, m *wire.RoomJoin) *Fault { return oneself(from, "roo
 func checkQuit(from Caller, m *wire.RoomQuit) *Fault { return oneself(from, "room.quit", m.Room) }
 
 func checkAdd(from Caller, m *wire.RoomAdd) *Fault {
-	switch m.Role {
-	case "", "member", "moderator", "owner":
-	default:
-		return Bad("room.add.role: want member, moderator or owner")
-	}
-	return membersOf(from, "room.add", m)
+	return cmp.Or(oneOf(m.Role, "member", "moderator", "owner").In("room.add.role"), membersOf(from, "room.add", m))
 }
+
+func checkMute(from Caller, m *wire.RoomMute) *Fault { return membersOf(from, "room.mute", m) }
 
 func checkRemove(from Caller, m *wire.RoomRemove) *Fault {
 	if m.Until != 0 && !m.Ban {
@@ -317,8 +291,11 @@ func checkSet(from Caller, m *wire.RoomSet) *Fault {
 		if bad := body(from, change); bad != nil {
 			return bad.In("room.set.document." + name)
 		}
+		if most := wire.MaxRawDepth - 2; wire.Nested([]byte(change)) > most { // in an entry it lies deeper than a body
+			return Bad("room.set.document.%s: nested deeper than %d", name, most)
+		}
 	}
-	return checkSettings(m.Settings).In("room.set.settings")
+	return Settings(m.Room, m.Settings).In("room.set.settings")
 }
 
 // Present says what there is, where a core has refused a change because somebody else was first; empty: nothing more than that.

@@ -11,7 +11,7 @@ const STORED = 200; // rooms
 
 /** A room that lasts and that the user belongs to, as it stands on all the user's devices. */
 export interface Conversation
-  extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone"> & wire.ConversationSettings>> {
+  extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large"> & wire.ConversationSettings>> {
   /** The other user, if the room is one that two have for themselves. */
   readonly user?: string | undefined;
   /** The last message, without its body: `preview` is what lists show. */
@@ -171,7 +171,8 @@ export class Conversations {
     const { shown } = row;
     const now = { room, user, epoch, head, at, last, read, unread, mentions, ...kept(settings ?? shown ?? {}) };
     row.told = ++this.#clock;
-    if (!shown) this.#on.follow(room, { epoch, offset: this.#early ? (this.#early.get(room) ?? head) : read });
+    if (c.large) this.#on.unfollow(room); // its entries are for those who enter it
+    else this.#on.follow(room, { epoch, offset: shown?.head ?? (this.#early ? (this.#early.get(room) ?? head) : read) });
     this.#on.stands(c);
     const [of, offset] = shown ? [shown.epoch, shown.read] : (this.#before[room] ?? ["", 0]);
     const known = !of || of === epoch ? Math.min(offset, head) : 0; // the server keeps this lazily: a crash may take it back
@@ -199,7 +200,7 @@ export class Conversations {
     const now = { ...shown, head: offset };
     if (!blank(entry)) now.at = at;
     if (edits && edits === shown.last?.offset) now.last = { ...shown.last, preview, deleted };
-    if (!edits && !entry.members && !entry.changed && !blank(entry)) {
+    if (!edits && (entry.body !== undefined || deleted)) {
       now.last = { room, offset, from, at, count, preview, deleted };
       const me = this.#on.user();
       if (from !== me) {

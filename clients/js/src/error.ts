@@ -12,6 +12,8 @@ export class MusterError extends Error {
   declare clientId?: string;
   /** Of {@link Muster#block}: whom this is about. All others are blocked. */
   declare users?: string[];
+  /** Of CONFLICT: what there is now, as the command would have answered. */
+  declare data?: unknown;
 
   constructor(e: Partial<wire.Error>) {
     super(e.message || e.name || "error");
@@ -19,6 +21,7 @@ export class MusterError extends Error {
     this.code = e.code || 0;
     this.retryable = e.retryable || false;
     this.retryAfterMs = e.retry_after_ms || 0;
+    if (e.data) this.data = e.data;
     if (e.users) this.users = e.users;
   }
 }

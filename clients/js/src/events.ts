@@ -31,6 +31,8 @@ export interface MusterEvents {
   messages: { room: string; messages: readonly Message[] };
   /** The list of the user's conversations, after each change: see {@link Muster#conversations}. */
   conversations: readonly Conversation[];
+  /** What somebody else shows in a room that was entered: see {@link Muster#cast}. */
+  cast: wire.CastPush;
   /** A relation changed, by either side or on another device. */
   contact: Contact;
   /** The answer to a ping of ours. */

@@ -46,6 +46,7 @@ export class Log {
   #bare = false; // it was entered, and has none of what was said before
   #older: Promise<boolean> | undefined;
   #ended = false;
+  #missed = false; // since the last page was asked for
 
   constructor(room: Room, after: Position | undefined, on: LogReader) {
     this.#room = room;
@@ -81,8 +82,13 @@ export class Log {
 
   /** Takes how far the log goes: something may have been missed. */
   stands(epoch: string, head: number): void {
+    if (this.#last !== undefined && (epoch !== this.#epoch || head > this.#last)) this.missed();
+  }
+  /** There may be entries that no push tells of, nor a page that is on its way. */
+  missed(): void {
     const conn = this.#on.conn();
-    if (conn && this.#last !== undefined && (epoch !== this.#epoch || head > this.#last)) void this.read(conn);
+    this.#missed = true;
+    if (conn) void this.read(conn);
   }
 
   /** Reads on from the last entry until nothing is missing. */
@@ -91,10 +97,11 @@ export class Log {
     this.#reading = conn;
     try {
       for (let more = true; more; ) {
+        this.#missed = false;
         const from = this.#last === undefined ? {} : { after: this.#last, limit: PAGE };
         const page = await conn.call("history", { room: this.#room.id, ...from });
         if (this.#reading !== conn) return;
-        more = this.#page(page);
+        more = this.#page(page) || this.#missed;
       }
       this.#reading = undefined;
     } catch (thrown) {

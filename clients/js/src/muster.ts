@@ -42,9 +42,7 @@ export class Muster extends Target<MusterEvents> {
     room: (event) => this.#emit("room", event),
     message: (entry) => {
       this.#conversations.said(entry, true);
-      if (blank(entry)) return;
-      this.#emit("message", entry);
-      if (entry.ended || entry.members?.some(({ user, role }) => user === this.user && !role)) this.#wishes.again(entry.room);
+      if (!blank(entry)) this.#emit("message", entry);
     },
     unsent: (...of) => this.#sending.after(...of),
     changed: ({ id, messages }) => this.#emit("messages", { room: id, messages }),
@@ -319,6 +317,11 @@ export class Muster extends Target<MusterEvents> {
   delete({ room, offset = 0 }: Pick<Message, "room" | "offset">): Promise<wire.SendReply> {
     return once(this.#session, "delete", { room, offset }, {});
   }
+  /** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
+  cast(to: string | { user: string }, body: unknown, how: Pick<wire.Cast, "key" | "to"> = {}): void {
+    const refused = (error: MusterError) => error.retryable || this.#error(error);
+    this.#session.conn?.call("cast", { ...place(to), body, ...how }).catch(refused);
+  }
   /** Has a room that was entered show a page more of what was said before. Resolves with whether there is more still. */
   older(room: string): Promise<boolean> {
     return this.#wishes.older(room, (how) => this.history(room, how));
@@ -525,6 +528,9 @@ export class Muster extends Target<MusterEvents> {
       this.#wishes.said(entry);
     }
     for (const c of push.conversations ?? []) this.#conversations.push(c);
+    for (const room of push.missed ?? []) this.#wishes.missed(room);
+    for (const room of push.expelled ?? []) this.#wishes.again(room);
+    for (const cast of push.cast ?? []) this.#emit("cast", cast);
   }
 
   #self(self: wire.Self | undefined): void {

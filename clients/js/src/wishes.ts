@@ -201,8 +201,10 @@ export class Wishes {
     const room = this.#rooms.get(push.room);
     const change = room?.apply(push);
     if (room && change) this.#on.room({ room: room.id, ...change, count: room.count });
-    const conn = this.#on.conn();
-    if (push.all && conn) void this.#logs.get(push.room)?.read(conn); // it has moved: what was written last may not have been told
+    if (push.all) this.missed(push.room); // it has moved: what was written last may not have been told
+  }
+  missed(room: string): void {
+    this.#logs.get(room)?.missed();
   }
   said(entry: wire.RoomMessage): void {
     this.#logs.get(entry.room)?.push(entry);

@@ -347,3 +347,14 @@ test("without the option a room can be read as well", async () => {
   await turn();
   assert.deepEqual([m.conversations, m.events("error").map((e) => e.code)], [[], [102]]);
 });
+
+test("the log of a large room is not read for the list", async () => {
+  const talks = new Talks();
+  talks.join("team:a");
+  const m = listener();
+  const s = await up(m, { conversations: talks.page() });
+  talks.say("team:a", "bob", "hi");
+  s.say({ push: { conversations: [{ ...talks.stands("team:a"), large: true }] } });
+  await turn();
+  assert.deepEqual([short(m.conversations), s.of("history")], [["a 1+0 hi"], []]);
+});

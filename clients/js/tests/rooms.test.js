@@ -186,12 +186,12 @@ test("who was removed from a room hears so, and that it is in it no longer", asy
   m.enter(ROOM);
   const s = await up(m, entered);
   await hall.answer(s);
-  assert.deepEqual([s.of("room.enter").length, m.room(ROOM) !== undefined], [1, true]);
+  assert.deepEqual([s.of("room.enter").length, m.room(ROOM) !== undefined], [0, true]);
   const { push } = hall.say(2);
   push.messages[0].members = [{ user: "bob" }, { user: "alice" }];
-  s.say({ push });
+  s.say({ push: { ...push, expelled: [ROOM] } });
   await turn();
-  s.say({ id: s.of("room.enter")[1].id, error: { code: 102, name: "UNKNOWN_TARGET" } });
+  s.say({ id: s.of("room.enter")[0].id, error: { code: 102, name: "UNKNOWN_TARGET" } });
   await turn();
   assert.deepEqual([m.events("room").at(-1).error.code, m.room(ROOM)], [102, undefined]);
 });
@@ -240,3 +240,31 @@ for (let seed = 1; seed <= 20; seed++) {
     assert.deepEqual(m.events("error"), []);
   });
 }
+
+test("what the server says was missed is read, also while a page is on its way", async () => {
+  const hall = new Hall();
+  hall.say(1);
+  const m = listener();
+  const room = m.enter(ROOM);
+  const s = await up(m, entered);
+  s.say({ push: { missed: [ROOM] } });
+  await hall.answer(s);
+  await hall.answer(s);
+  assert.equal(s.of("history").length, 2);
+  hall.say(2);
+  s.say({ push: { missed: [ROOM] } });
+  await hall.answer(s);
+  assert.equal(room.position.offset, 2);
+});
+
+test("what is cast is sent, and told", async () => {
+  const m = listener();
+  const shown = [];
+  m.addEventListener("cast", ({ detail }) => shown.push(detail.body));
+  m.cast(ROOM, "without a connection");
+  const s = await up(m);
+  m.cast(ROOM, 1, { key: "cursor" });
+  s.say({ push: { cast: [{ room: ROOM, from: "bob", body: 2 }] } });
+  await turn();
+  assert.deepEqual([s.of("cast").map((c) => c.cast), shown], [[{ room: ROOM, body: 1, key: "cursor" }], [2]]);
+});

@@ -5,6 +5,9 @@ components:
       properties:
         activity:
           $ref: "#/components/schemas/Rule"
+        add:
+          $ref: "#/components/schemas/Rule"
+          description: Who may add the user to rooms that last
         devices:
           $ref: "#/components/schemas/Rule"
         grant:
@@ -2140,10 +2143,16 @@ paths:
                   description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                   properties:
                     closed:
-                      description: "Closed: nobody writes any more, and what was said can still be read."
+                      description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                       type: boolean
+                    enter:
+                      description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                      type: string
+                    history:
+                      description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                      type: string
                     join:
-                      description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                      description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                       enum:
                         - invite
                         - everyone
@@ -2153,6 +2162,9 @@ paths:
                       type: integer
                     keep_ms:
                       description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                      type: integer
+                    max_members:
+                      description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                       type: integer
                     send:
                       description: "Who may write: members (if absent), moderators or everyone."
@@ -2175,6 +2187,9 @@ paths:
                 additionalProperties: true
                 description: RoomState is a room that lasts, as its members see it.
                 properties:
+                  asking:
+                    description: This user has asked to join, and no moderator has decided yet.
+                    type: boolean
                   began:
                     description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
                     type: integer
@@ -2203,6 +2218,9 @@ paths:
                   members:
                     description: How many belong to it.
                     type: integer
+                  muted_until:
+                    description: Until when this user may not write.
+                    type: integer
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -2217,10 +2235,16 @@ paths:
                     description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                     properties:
                       closed:
-                        description: "Closed: nobody writes any more, and what was said can still be read."
+                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                         type: boolean
+                      enter:
+                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        type: string
+                      history:
+                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        type: string
                       join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
                           - everyone
@@ -2230,6 +2254,9 @@ paths:
                         type: integer
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                        type: integer
+                      max_members:
+                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
                       send:
                         description: "Who may write: members (if absent), moderators or everyone."
@@ -2410,6 +2437,9 @@ paths:
                 additionalProperties: true
                 description: RoomState is a room that lasts, as its members see it.
                 properties:
+                  asking:
+                    description: This user has asked to join, and no moderator has decided yet.
+                    type: boolean
                   began:
                     description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
                     type: integer
@@ -2438,6 +2468,9 @@ paths:
                   members:
                     description: How many belong to it.
                     type: integer
+                  muted_until:
+                    description: Until when this user may not write.
+                    type: integer
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -2452,10 +2485,16 @@ paths:
                     description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                     properties:
                       closed:
-                        description: "Closed: nobody writes any more, and what was said can still be read."
+                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                         type: boolean
+                      enter:
+                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        type: string
+                      history:
+                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        type: string
                       join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
                           - everyone
@@ -2465,6 +2504,9 @@ paths:
                         type: integer
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                        type: integer
+                      max_members:
+                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
                       send:
                         description: "Who may write: members (if absent), moderators or everyone."
@@ -2562,10 +2604,16 @@ paths:
                   description: What is absent stays.
                   properties:
                     closed:
-                      description: "Closed: nobody writes any more, and what was said can still be read."
+                      description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                       type: boolean
+                    enter:
+                      description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                      type: string
+                    history:
+                      description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                      type: string
                     join:
-                      description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                      description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                       enum:
                         - invite
                         - everyone
@@ -2575,6 +2623,9 @@ paths:
                       type: integer
                     keep_ms:
                       description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                      type: integer
+                    max_members:
+                      description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                       type: integer
                     send:
                       description: "Who may write: members (if absent), moderators or everyone."
@@ -2597,6 +2648,9 @@ paths:
                 additionalProperties: true
                 description: RoomState is a room that lasts, as its members see it.
                 properties:
+                  asking:
+                    description: This user has asked to join, and no moderator has decided yet.
+                    type: boolean
                   began:
                     description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
                     type: integer
@@ -2625,6 +2679,9 @@ paths:
                   members:
                     description: How many belong to it.
                     type: integer
+                  muted_until:
+                    description: Until when this user may not write.
+                    type: integer
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -2639,10 +2696,16 @@ paths:
                     description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                     properties:
                       closed:
-                        description: "Closed: nobody writes any more, and what was said can still be read."
+                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                         type: boolean
+                      enter:
+                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        type: string
+                      history:
+                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        type: string
                       join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
                           - everyone
@@ -2652,6 +2715,9 @@ paths:
                         type: integer
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                        type: integer
+                      max_members:
+                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
                       send:
                         description: "Who may write: members (if absent), moderators or everyone."
@@ -2805,6 +2871,9 @@ paths:
                 additionalProperties: true
                 description: RoomState is a room that lasts, as its members see it.
                 properties:
+                  asking:
+                    description: This user has asked to join, and no moderator has decided yet.
+                    type: boolean
                   began:
                     description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
                     type: integer
@@ -2833,6 +2902,9 @@ paths:
                   members:
                     description: How many belong to it.
                     type: integer
+                  muted_until:
+                    description: Until when this user may not write.
+                    type: integer
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -2847,10 +2919,16 @@ paths:
                     description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                     properties:
                       closed:
-                        description: "Closed: nobody writes any more, and what was said can still be read."
+                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                         type: boolean
+                      enter:
+                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        type: string
+                      history:
+                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        type: string
                       join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
                           - everyone
@@ -2860,6 +2938,9 @@ paths:
                         type: integer
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                        type: integer
+                      max_members:
+                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
                       send:
                         description: "Who may write: members (if absent), moderators or everyone."
@@ -2953,6 +3034,13 @@ paths:
           schema:
             description: Those who are banned instead
             type: boolean
+        - description: Those who ask to join instead
+          explode: false
+          in: query
+          name: asking
+          schema:
+            description: Those who ask to join instead
+            type: boolean
       responses:
         "200":
           content:
@@ -2967,6 +3055,9 @@ paths:
                       properties:
                         banned_until:
                           description: "When its ban ends; 9007199254740991: never."
+                          type: integer
+                        muted_until:
+                          description: Until when it may not write.
                           type: integer
                         role:
                           description: "member, moderator or owner; absent: no member"
@@ -3043,7 +3134,7 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban.
+              description: RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out.
               properties:
                 role:
                   description: "member, moderator or owner. Absent: member, and who is one already keeps its role. A room has one owner: the one before becomes a moderator."
@@ -3069,6 +3160,9 @@ paths:
                 additionalProperties: true
                 description: RoomState is a room that lasts, as its members see it.
                 properties:
+                  asking:
+                    description: This user has asked to join, and no moderator has decided yet.
+                    type: boolean
                   began:
                     description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
                     type: integer
@@ -3097,6 +3191,9 @@ paths:
                   members:
                     description: How many belong to it.
                     type: integer
+                  muted_until:
+                    description: Until when this user may not write.
+                    type: integer
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -3111,10 +3208,16 @@ paths:
                     description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                     properties:
                       closed:
-                        description: "Closed: nobody writes any more, and what was said can still be read."
+                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                         type: boolean
+                      enter:
+                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        type: string
+                      history:
+                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        type: string
                       join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
                           - everyone
@@ -3124,6 +3227,9 @@ paths:
                         type: integer
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                        type: integer
+                      max_members:
+                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
                       send:
                         description: "Who may write: members (if absent), moderators or everyone."
@@ -3154,6 +3260,78 @@ paths:
       security:
         - key: []
       summary: Add members, or change their roles
+      tags:
+        - rooms that last
+  /v1/rooms/{room}/members/mute:
+    post:
+      operationId: mute-members
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it.
+              properties:
+                until:
+                  description: "When they may write again; absent: now."
+                  type: integer
+                users:
+                  description: At most 1,000.
+                  items:
+                    type: string
+                  type: array
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Keep members from writing for a time
       tags:
         - rooms that last
   /v1/rooms/{room}/members/remove:
@@ -3199,7 +3377,7 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: RoomRemove ends memberships. Moderators remove those who have no role but member.
+              description: RoomRemove ends memberships, and declines requests to join. Moderators remove those who have no role but member.
               properties:
                 ban:
                   description: They cannot join again, members or not. Without it a ban ends.
@@ -3224,6 +3402,9 @@ paths:
                 additionalProperties: true
                 description: RoomState is a room that lasts, as its members see it.
                 properties:
+                  asking:
+                    description: This user has asked to join, and no moderator has decided yet.
+                    type: boolean
                   began:
                     description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
                     type: integer
@@ -3252,6 +3433,9 @@ paths:
                   members:
                     description: How many belong to it.
                     type: integer
+                  muted_until:
+                    description: Until when this user may not write.
+                    type: integer
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -3266,10 +3450,16 @@ paths:
                     description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                     properties:
                       closed:
-                        description: "Closed: nobody writes any more, and what was said can still be read."
+                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                         type: boolean
+                      enter:
+                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        type: string
+                      history:
+                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        type: string
                       join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
                           - everyone
@@ -3279,6 +3469,9 @@ paths:
                         type: integer
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                        type: integer
+                      max_members:
+                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
                       send:
                         description: "Who may write: members (if absent), moderators or everyone."
@@ -3396,6 +3589,36 @@ paths:
                   epoch:
                     description: "Of the log: see the room."
                     type: string
+                  error:
+                    additionalProperties: true
+                    description: "Only inside HistoriesReply: why this room could not be read."
+                    properties:
+                      code:
+                        type: integer
+                      data:
+                        description: "Of CONFLICT: what there is now, as the command would have answered."
+                      message:
+                        description: For developers, not for users.
+                        type: string
+                      name:
+                        description: The code's name, for people and for switches.
+                        type: string
+                      retry_after_ms:
+                        description: Wait at least so long.
+                        type: integer
+                      retryable:
+                        description: The same request may succeed later.
+                        type: boolean
+                      users:
+                        description: "Of block: the users whom this is about, and what was asked for all others is done. Absent: nothing was done."
+                        items:
+                          type: string
+                        type: array
+                    required:
+                      - code
+                      - name
+                      - message
+                    type: object
                   first:
                     description: "Where the log begins: older entries are not kept any more."
                     type: integer
@@ -3410,6 +3633,9 @@ paths:
                       additionalProperties: true
                       description: RoomMessage is an entry of a room's log.
                       properties:
+                        asks:
+                          description: "Not a message: whom it is from asks to join."
+                          type: boolean
                         at:
                           description: When it was stored.
                           type: integer
@@ -3437,10 +3663,16 @@ paths:
                               description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                               properties:
                                 closed:
-                                  description: "Closed: nobody writes any more, and what was said can still be read."
+                                  description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                                   type: boolean
+                                enter:
+                                  description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                                  type: string
+                                history:
+                                  description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                                  type: string
                                 join:
-                                  description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                                  description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                                   enum:
                                     - invite
                                     - everyone
@@ -3450,6 +3682,9 @@ paths:
                                   type: integer
                                 keep_ms:
                                   description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                                  type: integer
+                                max_members:
+                                  description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                                   type: integer
                                 send:
                                   description: "Who may write: members (if absent), moderators or everyone."
@@ -3490,6 +3725,9 @@ paths:
                             additionalProperties: true
                             description: MemberChange says what somebody is to a room from now on.
                             properties:
+                              muted_until:
+                                description: Until when it may not write.
+                                type: integer
                               role:
                                 description: "member, moderator or owner; absent: no member any more"
                                 enum:
@@ -3607,6 +3845,9 @@ paths:
                 preview:
                   description: What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
                   type: string
+                read:
+                  description: "The last entry that was shown when this was written: as by read."
+                  type: integer
                 reply_to:
                   description: The offset of the message that this one answers.
                   type: integer
@@ -3964,10 +4205,16 @@ paths:
                   head:
                     description: The last offset of the log.
                     type: integer
+                  large:
+                    description: "It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every 5 s while something is said, and at once when their user is mentioned by name."
+                    type: boolean
                   last:
                     additionalProperties: true
                     description: The last message, without its body.
                     properties:
+                      asks:
+                        description: "Not a message: whom it is from asks to join."
+                        type: boolean
                       at:
                         description: When it was stored.
                         type: integer
@@ -3995,10 +4242,16 @@ paths:
                             description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                             properties:
                               closed:
-                                description: "Closed: nobody writes any more, and what was said can still be read."
+                                description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                                 type: boolean
+                              enter:
+                                description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                                type: string
+                              history:
+                                description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                                type: string
                               join:
-                                description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                                description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                                 enum:
                                   - invite
                                   - everyone
@@ -4008,6 +4261,9 @@ paths:
                                 type: integer
                               keep_ms:
                                 description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                                type: integer
+                              max_members:
+                                description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                                 type: integer
                               send:
                                 description: "Who may write: members (if absent), moderators or everyone."
@@ -4048,6 +4304,9 @@ paths:
                           additionalProperties: true
                           description: MemberChange says what somebody is to a room from now on.
                           properties:
+                            muted_until:
+                              description: Until when it may not write.
+                              type: integer
                             role:
                               description: "member, moderator or owner; absent: no member any more"
                               enum:
@@ -4781,10 +5040,16 @@ paths:
                         head:
                           description: The last offset of the log.
                           type: integer
+                        large:
+                          description: "It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every 5 s while something is said, and at once when their user is mentioned by name."
+                          type: boolean
                         last:
                           additionalProperties: true
                           description: The last message, without its body.
                           properties:
+                            asks:
+                              description: "Not a message: whom it is from asks to join."
+                              type: boolean
                             at:
                               description: When it was stored.
                               type: integer
@@ -4812,10 +5077,16 @@ paths:
                                   description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
                                   properties:
                                     closed:
-                                      description: "Closed: nobody writes any more, and what was said can still be read."
+                                      description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
                                       type: boolean
+                                    enter:
+                                      description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                                      type: string
+                                    history:
+                                      description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                                      type: string
                                     join:
-                                      description: "Who may become a member by room.join: invite (if absent: nobody, members are added) or everyone."
+                                      description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                                       enum:
                                         - invite
                                         - everyone
@@ -4825,6 +5096,9 @@ paths:
                                       type: integer
                                     keep_ms:
                                       description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                                      type: integer
+                                    max_members:
+                                      description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                                       type: integer
                                     send:
                                       description: "Who may write: members (if absent), moderators or everyone."
@@ -4865,6 +5139,9 @@ paths:
                                 additionalProperties: true
                                 description: MemberChange says what somebody is to a room from now on.
                                 properties:
+                                  muted_until:
+                                    description: Until when it may not write.
+                                    type: integer
                                   role:
                                     description: "member, moderator or owner; absent: no member any more"
                                     enum:
@@ -4995,7 +5272,7 @@ paths:
                 hidden:
                   type: boolean
                 marked:
-                  description: Marked as unread; reading ends it.
+                  description: Marked as unread. The clients end that when the user reads it.
                   type: boolean
                 muted_until:
                   description: "0: the user wants to be disturbed again."

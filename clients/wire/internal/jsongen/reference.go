@@ -54,7 +54,7 @@ func writeReference(p *protogen.Plugin, f *protogen.File) {
 		r.line("\n### push `", jsonName(m), "`\n")
 		before := len(r.objects)
 		what := r.typ(m)
-		if strings.HasSuffix(m.Message.GoIdent.GoName, "Push") {
+		if m.Message != nil && strings.HasSuffix(m.Message.GoIdent.GoName, "Push") {
 			r.objects = r.objects[:before] // it is described here
 			if m.Desc.IsList() {
 				r.line("A list of objects.\n")
@@ -62,7 +62,7 @@ func writeReference(p *protogen.Plugin, f *protogen.File) {
 			r.shape(m.Message)
 			continue
 		}
-		r.line(strings.ToUpper(what[:1]), what[1:], ".")
+		r.line(strings.ToUpper(what[:1]), what[1:], strings.Join(strings.Fields(". "+string(m.Comments.Leading)), " "))
 	}
 	r.line("\n## Objects")
 	r.typ(r.messages["Reply"].Fields[1]) // the error

@@ -1,0 +1,53 @@
+package request
+
+import (
+	"slices"
+	"strings"
+
+	"muster/clients/wire"
+)
+
+// Only are the rooms, and kinds of rooms as kind:*, that a token is confined to; nil: it is not confined.
+type Only []string
+
+// Has reports that the bearer may have to do with a room.
+func (o Only) Has(room string) bool {
+	if o == nil {
+		return true
+	}
+	kind, _, made := strings.Cut(room, ":")
+	return slices.Contains(o, room) || made && slices.Contains(o, kind+":*")
+}
+
+// Check refuses a command that reaches beyond these rooms and the bearer itself.
+func (o Only) Check(from Caller, c *wire.Command) *Fault {
+	if o == nil || o.allows(from, c) {
+		return nil
+	}
+	return Denied(Of(c).Name + ": the token is confined to some rooms, and to the people there")
+}
+
+// allows says no to what it does not know, so that a new command opens nothing.
+func (o Only) allows(from Caller, c *wire.Command) bool {
+	switch m := c.Method.(type) {
+	case *wire.Command_Refresh, *wire.Command_Bye, *wire.Command_Ping, *wire.Command_Activity, *wire.Command_ClientState,
+		*wire.Command_Status, *wire.Command_Claim, *wire.Command_ClaimEnd, *wire.Command_Audience, *wire.Command_Block,
+		*wire.Command_Ack, *wire.Command_Device, *wire.Command_RoomLeave, *wire.Command_Conversations:
+		return true
+	case *wire.Command_Connect:
+		return len(m.Connect.Watch) == 0 && !m.Connect.Contacts // its rooms are refused one by one
+	case *wire.Command_RoomEnter:
+		return o.Has(m.RoomEnter.Room)
+	case *wire.Command_RoomWindow:
+		return o.Has(m.RoomWindow.Room)
+	case *wire.Command_Typing:
+		return o.Has(m.Typing.Room)
+	case *wire.Command_Conversation:
+		return o.Has(m.Conversation.Room)
+	case *wire.Command_Histories:
+		return !slices.ContainsFunc(m.Histories.Rooms, func(at *wire.RoomOffset) bool { return !o.Has(at.Room) })
+	}
+	bringsIn := c.GetRoomAdd() != nil || len(c.GetRoomCreate().GetMembers()) > 0 || c.GetSend().GetUser() != ""
+	room := Of(c).room
+	return !bringsIn && room != nil && o.Has(room(from, c))
+}

@@ -1,0 +1,35 @@
+package request
+
+import (
+	"slices"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// Consents is what the shards of users are asked before a client's command makes them members of a room. So the room
+// never waits, and all who come together are one entry of its log.
+func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
+	var users []string
+	switch m := c.Method.(type) {
+	case *wire.Command_RoomCreate:
+		users = append(slices.Clip(m.RoomCreate.Members), from.User)
+	case *wire.Command_RoomAdd:
+		users = m.RoomAdd.Users
+	case *wire.Command_RoomJoin:
+		users = []string{from.User}
+	default:
+		return nil
+	}
+	var of [link.Shards]*link.Consent
+	for _, user := range users {
+		n := link.ShardOf(from.App, link.KindUser, user)
+		if of[n] == nil {
+			of[n] = &link.Consent{By: from.User, Friends: c.GetRoomJoin() != nil}
+			ask := &link.Ask{App: from.App, What: &link.Ask_Consent{Consent: of[n]}}
+			asks = append(asks, &link.Up{Shard: n, Body: &link.Up_Ask{Ask: ask}})
+		}
+		of[n].Users = append(of[n].Users, user)
+	}
+	return asks
+}

@@ -1,0 +1,66 @@
+package request
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// ListOf asks for a user's list of conversations: which there are, and how the user keeps them. How they stand the rooms know.
+func ListOf(app, user string) *link.Up {
+	said, _ := proto.Marshal(&wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}})
+	return &link.Up{Shard: link.ShardOf(app, link.KindUser, user), Body: &link.Up_Act{Act: &link.Act{
+		App: app, User: user, List: true, What: &link.Act_Command{Command: said},
+	}}}
+}
+
+// Listed is the answer to ListOf.
+func Listed(d *link.Down) []*wire.Conversation {
+	r := &wire.Reply{}
+	_ = proto.Unmarshal(d.GetActed().GetReply(), r) // a core writes it
+	return r.GetConversations().GetConversations()
+}
+
+// Followed is how rooms stand, as their core has answered.
+func Followed(f *link.Following) []*wire.Conversation {
+	push := &wire.Push{}
+	_ = proto.Unmarshal(f.GetPush(), push) // a core writes it
+	return push.Conversations
+}
+
+// Stand adds that to a user's conversations. Those that the user does not belong to any more go.
+func Stand(all map[string]*wire.Conversation, followed []*wire.Conversation) {
+	for _, c := range followed {
+		if c.Gone {
+			delete(all, c.Room)
+			continue
+		}
+		c.Settings = all[c.Room].GetSettings()
+		all[c.Room] = c
+	}
+}
+
+// Page is a part of a user's conversations, the latest first.
+func Page(m *wire.Conversations, all map[string]*wire.Conversation) *wire.ConversationsReply {
+	r := &wire.ConversationsReply{}
+	for _, c := range all {
+		if m.GetBefore() == 0 || c.At < m.GetBefore() {
+			r.Conversations = append(r.Conversations, c)
+		}
+	}
+	slices.SortFunc(r.Conversations, func(a, b *wire.Conversation) int {
+		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Room, b.Room))
+	})
+	n := int(min(cmp.Or(m.GetLimit(), wire.MaxConversations), wire.MaxConversations))
+	for n < len(r.Conversations) && r.Conversations[n].At == r.Conversations[n-1].At {
+		n++ // the next page begins before that time
+	}
+	if len(r.Conversations) > n {
+		r.Conversations, r.More = r.Conversations[:n], true
+	}
+	return r
+}

@@ -1,0 +1,97 @@
+package edge
+
+import (
+	"cmp"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/request"
+)
+
+// Commands of rooms that last which are questions to several shards.
+
+// scattered is one of them, on its way to the hub of its shard.
+type scattered struct {
+	up     *link.Up
+	answer **link.Down
+	all    *collector
+}
+
+// scatter asks several shards, and goes on in the session's hub with their answers; nil for one that did not come.
+func (h *hub) scatter(s *socket, asks []*link.Up, then func(answers []*link.Down)) {
+	answers := make([]*link.Down, len(asks))
+	all := &collector{s: s, left: len(asks), then: func(*hub) { then(answers) }}
+	for i, up := range asks {
+		h.pass(h.edge.hubOf(up.Shard), &scattered{up, &answers[i], all})
+	}
+}
+
+func (h *hub) askScattered(m *scattered) {
+	call := h.expect(m.up.Shard, long, func(d *link.Down) {
+		*m.answer = d
+		m.all.done(h)
+	})
+	setCall(m.up, call)
+	h.upSoon(m.up.Shard, call, m.up)
+}
+
+// askConsent gives a room a command with what the shards of its new members say. Later commands of the session wait
+// meanwhile, so that a message does not overtake the join before it.
+func (h *hub) askConsent(q *questions, consents []*link.Up) {
+	x, act := q.s.session.extra(), q.list[0].GetAct()
+	x.held = []*wire.Command{q.c}
+	h.scatter(q.s, consents, func(answers []*link.Down) {
+		var bad *wire.Error
+		for _, d := range answers {
+			bad = cmp.Or(bad, refusalOf(d))
+			act.Unwilling = append(act.Unwilling, d.GetAnswer().GetUnwilling()...)
+			act.Friends = append(act.Friends, d.GetAnswer().GetFriends()...)
+		}
+		if bad != nil {
+			q.s.refuseAs(q.c.Id, bad)
+		} else {
+			h.pass(h.edge.hubOf(q.list[0].Shard), q)
+		}
+		later := x.held[1:]
+		x.held = nil
+		for _, c := range later {
+			h.command(q.s, c)
+		}
+	})
+}
+
+// holdBack reports that a command has to wait for askConsent.
+func (s *socket) holdBack(c *wire.Command) bool {
+	switch x := s.session.rare; {
+	case x == nil || x.held == nil:
+		return false
+	case len(x.held) > maxWaiting:
+		s.refuse(c.Id, wire.CodeBusy, "too many commands wait for an earlier one", retryMoving)
+	default:
+		x.held = append(x.held, c)
+	}
+	return true
+}
+
+// commandHistories reads a page of each of several rooms.
+func (h *hub) commandHistories(s *socket, c *wire.Command) *request.Fault {
+	m, line := c.GetHistories(), request.Of(&wire.Command{Method: &wire.Command_History{}})
+	asks := make([]*link.Up, len(m.Rooms))
+	for i, at := range m.Rooms {
+		one := &wire.History{Room: at.Room, After: &at.After, Limit: m.Limit}
+		asks[i] = line.Asks(s.asker(), &wire.Command{Method: &wire.Command_History{History: one}})[0]
+		asks[i].GetAct().Pages = uint32(len(asks))
+	}
+	h.scatter(s, asks, func(answers []*link.Down) {
+		all := &wire.HistoriesReply{}
+		for i, d := range answers {
+			page := &wire.HistoryReply{Room: m.Rooms[i].Room, Error: refusalOf(d)}
+			if page.Error == nil {
+				page = line.Answer(c, d).GetHistory()
+			}
+			all.Pages = append(all.Pages, page)
+		}
+		h.answer(s, &wire.Reply{Id: c.Id, Body: &wire.Reply_Histories{Histories: all}})
+	})
+	return nil
+}
