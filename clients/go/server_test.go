@@ -43,6 +43,8 @@ type peer struct {
 
 func bubble(t *testing.T, f func(t *testing.T, srv *server)) {
 	synctest.Test(t, func(t *testing.T) {
+		// A client dials for ever, so a test that waits in vain is no deadlock, and would fill the memory.
+		defer time.AfterFunc(72*time.Hour, func() { panic(t.Name() + " has waited for three days") }).Stop()
 		srv := &server{t: t, pipes: make(chan net.Conn), accept: make(chan *peer, 16)}
 		hs := &http.Server{Handler: srv, ErrorLog: nil}
 		l := &listener{srv: srv, closed: make(chan struct{})}
