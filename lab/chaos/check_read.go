@@ -32,21 +32,14 @@ func (l *ledger) shows(room, user string, m position) {
 	t.shown = append(t.shown, m)
 }
 
-// lazy is until when a position is stored that a core has acknowledged.
-const lazy = 3 * time.Second
-
-// positions: none that is shown is behind one that was acknowledged before, and stored. One that a core had not stored yet when something
-// broke may be lost.
-func (l *ledger) positions(faults []faultSpan) verdict {
+// positions: none that is shown is behind one that was acknowledged before, whatever broke.
+func (l *ledger) positions() verdict {
 	v := verdict{Checker: "read positions", Of: "positions shown"}
 	for id, r := range l.rooms {
 		for user, t := range r.people {
-			kept := slices.DeleteFunc(slices.Clone(t.marks), func(m position) bool {
-				return slices.ContainsFunc(faults, func(f faultSpan) bool { return m.from <= max(f.To, f.Whole) && f.From <= m.to+lazy })
-			})
 			v.Examined += len(t.shown)
 			for _, s := range t.shown {
-				for _, m := range kept {
+				for _, m := range t.marks {
 					if m.to <= s.from && s.offset < m.offset {
 						v.fail("%s had read %d of %s at %v, and only %d at %v", user, m.offset, id, m.to, s.offset, s.from)
 						break

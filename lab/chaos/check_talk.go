@@ -137,7 +137,7 @@ func (l *ledger) behind() (n int) {
 }
 
 // verdicts judge in the end.
-func (l *ledger) verdicts(faults []faultSpan) []verdict {
+func (l *ledger) verdicts() []verdict {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for id, r := range l.rooms {
@@ -156,7 +156,7 @@ func (l *ledger) verdicts(faults []faultSpan) []verdict {
 		}
 	}
 	l.out.Note = fmt.Sprintf("%d acknowledged, in %d rooms", len(l.promised), len(l.rooms))
-	return []verdict{l.out.done(), l.members.done(), l.positions(faults), l.unread.done()}
+	return []verdict{l.out.done(), l.members.done(), l.positions(), l.unread.done()}
 }
 
 // once: no message is in a log twice.

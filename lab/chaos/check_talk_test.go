@@ -7,9 +7,9 @@ import (
 )
 
 // judged is what all checkers of rooms that last say.
-func judged(l *ledger, faults ...faultSpan) string {
+func judged(l *ledger) string {
 	all := ""
-	for _, v := range l.verdicts(faults) {
+	for _, v := range l.verdicts() {
 		all += strings.Join(v.Violations, "\n") + "\n"
 	}
 	return strings.TrimSpace(all)
@@ -93,19 +93,5 @@ func TestLedger(t *testing.T) {
 	}
 	if v := judged(newLedger(nil)); strings.Count(v, "nothing was examined") != 4 {
 		t.Errorf("nothing: %s", v)
-	}
-}
-
-// A position that a core had not stored when it broke may be lost.
-func TestLostPosition(t *testing.T) {
-	l := talked()
-	l.shows(talkOne, "bob", position{offset: 1, from: 20 * time.Second})
-	l.listed(talkOne, []string{"ann", "bob"})
-	l.unlisted(talkOne, "zoe")
-	if v := judged(l, faultSpan{From: 13 * time.Second, To: 15 * time.Second}); v != "" {
-		t.Error(v)
-	}
-	if v := judged(l, faultSpan{From: 16 * time.Second, To: 17 * time.Second}); v == "" {
-		t.Error("a position that was stored may be lost")
 	}
 }

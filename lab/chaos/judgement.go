@@ -35,7 +35,7 @@ func (c *campaign) judgement(acks []acknowledged) []verdict {
 		c.keepViews()
 	}
 	killed := slices.ContainsFunc(c.faults, func(f faultSpan) bool { return f.Fault == killEdge })
-	all := append(c.verdicts, c.load.ledger.verdicts(c.faults)...)
+	all := append(c.verdicts, c.load.ledger.verdicts()...)
 	return append(all,
 		ackedSet(c.sends, c.devices, c.steps), streamOrder(c.sends, c.steps), linearizable(c.ops, stale, c.picture),
 		outboxReads(c.sends, c.steps, c.lookups, stale), fence(acks, c.sends),

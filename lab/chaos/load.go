@@ -70,6 +70,7 @@ type load struct {
 	hard     context.Context // ends everything
 	exact    *exactness
 	ledger   *ledger
+	lists    sync.Map      // by user: the *sdk.ConversationList of its present visit, or a nil one
 	turns    atomic.Uint64 // of the fronts
 
 	receivers int           // users whose outboxes are read

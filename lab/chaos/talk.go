@@ -98,10 +98,12 @@ func (l *load) setMember(ctx context.Context, t *talker, role string) bool {
 func (t *talker) live(work, ctx context.Context) {
 	pause(work, time.Duration(t.rnd.Int64N(int64(t.l.arrival))))
 	for n := 0; ctx.Err() == nil; n++ {
-		client, err := t.l.dial(ctx, t.name, sdk.Options{Rooms: []sdk.RoomOptions{{Room: t.room}}}, nil)
+		wants := sdk.Options{Rooms: []sdk.RoomOptions{{Room: t.room}}, Conversations: t.rnd.IntN(2) == 0}
+		client, err := t.l.dial(ctx, t.name, wants, nil)
 		if err != nil {
 			continue
 		}
+		t.l.lists.Store(t.name, client.ConversationList())
 		visit, leave := context.WithCancel(ctx)
 		if work.Err() == nil { // else it is the last one, and lasts
 			time.AfterFunc(talkVisits/2+time.Duration(t.rnd.Int64N(int64(talkVisits))), leave)
@@ -293,8 +295,25 @@ func (l *load) userStands(ctx context.Context, room, user string) {
 	c := now.Conversations[0]
 	l.ledger.shows(room, user, position{offset: c.Read, from: from})
 	l.ledger.stands(room, user, c.counted)
+	l.listStands(ctx, room, user, c.counted)
 	var at counted // a little further
 	if in && l.ask(ctx, http.MethodPost, "/v1/rooms/"+room+"/read?user="+user, fmt.Sprintf(`{"offset":%d}`, c.Read+3), &at) {
 		l.ledger.stands(room, user, at)
+	}
+}
+
+// listStands waits until the list that a user's client has kept up to date says the same, if it keeps one.
+func (l *load) listStands(ctx context.Context, room, user string, want counted) {
+	for {
+		kept, _ := l.lists.Load(user)
+		list, _ := kept.(*sdk.ConversationList)
+		if list == nil {
+			return
+		}
+		c, _ := list.Get(room)
+		if has := (counted{c.Head, c.Read, uint64(c.Unread), uint64(c.Mentions)}); has == want || !pause(ctx, poll) {
+			l.ledger.stands(room, user, has)
+			return
+		}
 	}
 }
