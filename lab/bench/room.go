@@ -6,7 +6,9 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
@@ -75,16 +77,25 @@ func (c *talkers) make(room int) error {
 	if c.f.t.peer {
 		return nil
 	}
-	var members []string
-	for i := range c.size {
-		members = append(members, fmt.Sprintf("%q", userName(room*c.size+i)))
+	return c.f.t.makeRoom(room, c.size, func(i int) int { return room*c.size + i })
+}
+
+func (t *target) makeRoom(room, size int, member func(i int) (user int)) error {
+	members := make([]string, size)
+	for i := range members {
+		members[i] = strconv.Quote(userName(member(i)))
 	}
-	body := fmt.Sprintf(`{"room":"bench:%d","members":[%s]}`, room, strings.Join(members, ","))
-	answer, err := c.f.t.ask(http.MethodPost, "/v1/rooms", body)
+	return t.post("/v1/rooms", fmt.Sprintf(`{"room":"bench:%d","members":[%s]}`, room, strings.Join(members, ",")))
+}
+
+func (t *target) post(path, body string) error { return drain(t.ask(http.MethodPost, path, body)) }
+
+func drain(answer io.ReadCloser, err error) error {
 	if err != nil {
 		return err
 	}
-	return answer.Close()
+	_, err = io.Copy(io.Discard, answer)
+	return errors.Join(err, answer.Close())
 }
 
 // subscribe connects to Centrifugo and subscribes to the member's room in one frame.
@@ -210,67 +221,76 @@ func (c *talkers) settle() error {
 	return c.f.err()
 }
 
-// room measures rooms that last beside channels of Centrifugo with history: everything is stored before it is told.
+// room measures rooms that last.
 func (r *runner) room() error {
 	if r.opt.URL != "" {
 		return errors.New("room: it compares two servers of its own; leave --url out")
 	}
-	d := r.duration(10*time.Second) / 2
-	for _, part := range []struct {
-		name         string
-		rooms, size  int
-		every        int // of the members one writes all the time; 0: paced
-		unit, goalID string
-	}{
-		{"1,000 follow one room, 100 bytes, as fast as it goes", 1, 1000, 250, "deliveries", "one room"},
-		{"1,000 follow one room, 20 messages a second", 1, 1000, 0, "deliveries", "paced"},
-		{"100 rooms of 10, as fast as it goes", 100, 10, 10, "messages", "rooms of 10"},
-	} {
-		var sides [2]*talkers
-		for i := range sides {
-			c, err := r.newTalkers(i, part.rooms, part.size)
-			if err != nil {
-				return fmt.Errorf("%s: %w", servers[i], err)
-			}
-			defer func() { _ = c.close() }()
-			sides[i] = c
-		}
-		var latency [2]*hdrhistogram.Histogram
-		res, err := r.byTurns(part.name, part.unit, func(i int) (cost, float64, error) {
-			c := sides[i]
-			progress := func(s float64) {
-				sides[1-i].f.e.poll(0) // its pings
-				r.bar.Show(part.name+": "+servers[i], s, d.Seconds())
-			}
-			cost, err := r.measured(c.f, func() error {
-				if part.every == 0 {
-					return c.paced(20, d, progress)
-				}
-				return c.saturate(part.every, d, progress)
-			})
-			latency[i] = c.latency
-			if part.unit == "messages" {
-				return cost, float64(c.said), err
-			}
-			return cost, float64(c.delivered), err
-		})
-		if err == nil {
-			for i, name := range servers {
-				res.set(name+"_p50_ms", float64(latency[i].ValueAtQuantile(50))/1e6)
-				res.set(name+"_p99_ms", float64(latency[i].ValueAtQuantile(99))/1e6)
-			}
-			switch part.goalID {
-			case "one room":
-				res.atLeast(part.goalID, "muster_times_centrifugo", 1.15, 0.9)
-			case "paced":
-				res.atMost(part.goalID, "muster_p99_ms", 15, 50)
-			default:
-				res.atLeast(part.goalID, "muster_messages_per_core_s", 5000, 2000)
-			}
-		}
-		if err := r.done(res, err); err != nil {
+	for _, part := range talks {
+		if err := r.talk(part); err != nil {
 			return err
 		}
 	}
-	return nil
+	if err := r.roomConnects(); err != nil {
+		return err
+	}
+	return r.roomPages()
+}
+
+// talk is one comparison with channels of Centrifugo that have history. Muster stores everything before it is told.
+type talk struct {
+	name        string
+	rooms, size int
+	every       int // of the members one writes all the time; 0: paced
+	unit        string
+	goal        func(*Result)
+}
+
+var talks = []talk{
+	{"1,000 follow one room, 100 bytes, as fast as it goes", 1, 1000, 250, "deliveries",
+		func(res *Result) { res.atLeast("one room", "muster_times_centrifugo", 1.15, 0.9) }},
+	{"1,000 follow one room, 20 messages a second", 1, 1000, 0, "deliveries",
+		func(res *Result) { res.atMost("paced", "muster_p99_ms", 15, 50) }},
+	{"100 rooms of 10, as fast as it goes", 100, 10, 10, "messages",
+		func(res *Result) { res.atLeast("rooms of 10", "muster_messages_per_core_s", 5000, 2000) }},
+}
+
+func (r *runner) talk(part talk) error {
+	d := r.duration(10*time.Second) / 2
+	var sides [2]*talkers
+	for i := range sides {
+		c, err := r.newTalkers(i, part.rooms, part.size)
+		if err != nil {
+			return fmt.Errorf("%s: %w", servers[i], err)
+		}
+		defer func() { _ = c.close() }()
+		sides[i] = c
+	}
+	var latency [2]*hdrhistogram.Histogram
+	res, err := r.byTurns(part.name, part.unit, func(i int) (cost, float64, error) {
+		c := sides[i]
+		progress := func(s float64) {
+			sides[1-i].f.e.poll(0) // its pings
+			r.bar.Show(part.name+": "+servers[i], s, d.Seconds())
+		}
+		cost, err := r.measured(c.f, func() error {
+			if part.every == 0 {
+				return c.paced(20, d, progress)
+			}
+			return c.saturate(part.every, d, progress)
+		})
+		latency[i] = c.latency
+		if part.unit == "messages" {
+			return cost, float64(c.said), err
+		}
+		return cost, float64(c.delivered), err
+	})
+	if err == nil {
+		for i, name := range servers {
+			res.set(name+"_p50_ms", float64(latency[i].ValueAtQuantile(50))/1e6)
+			res.set(name+"_p99_ms", float64(latency[i].ValueAtQuantile(99))/1e6)
+		}
+		part.goal(res)
+	}
+	return r.done(res, err)
 }
