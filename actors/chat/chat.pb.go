@@ -234,6 +234,7 @@ type Member struct {
 	Asking        bool                   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                             // to join
 	Entries       uint64                 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                           // that it has written, …
 	Skip          uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                 // … and the last of them whose number is round: see Entry
+	Newest        []byte                 `protobuf:"bytes,20,opt,name=newest,proto3" json:"newest,omitempty"`                              // the greatest client id that it has used: a greater one need not be looked up
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -392,6 +393,13 @@ func (x *Member) GetSkip() uint64 {
 		return x.Skip
 	}
 	return 0
+}
+
+func (x *Member) GetNewest() []byte {
+	if x != nil {
+		return x.Newest
+	}
+	return nil
 }
 
 // Entry is an entry of the log. Its room and offset are those of its row.
@@ -751,7 +759,7 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x05owner\x18\r \x01(\tR\x05owner\x12\x16\n" +
 	"\x06joined\x18\x11 \x01(\x04R\x06joined\x12\x16\n" +
 	"\x06asking\x18\x12 \x01(\rR\x06asking\x12\x18\n" +
-	"\atelling\x18\x13 \x01(\tR\atelling\"\xba\x03\n" +
+	"\atelling\x18\x13 \x01(\tR\atelling\"\xd2\x03\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x12\n" +
@@ -773,7 +781,8 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"mutedUntil\x12\x16\n" +
 	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x18\n" +
 	"\aentries\x18\x12 \x01(\x04R\aentries\x12\x12\n" +
-	"\x04skip\x18\x13 \x01(\x04R\x04skip\"\xb5\x01\n" +
+	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x16\n" +
+	"\x06newest\x18\x14 \x01(\fR\x06newest\"\xb5\x01\n" +
 	"\x05Entry\x12*\n" +
 	"\x04said\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\x04said\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\x12\x10\n" +

@@ -14,6 +14,7 @@ const (
 	pageScan   = 1000      // rows that are read for a page, at most
 
 	pageMembers = 100
+	peopleKept  = 256 // rows of members that a room holds between its steps
 )
 
 // Client ids are known for a day and an hour after the time in them.

@@ -44,7 +44,7 @@ func (s *step) end() Reply {
 func (r *Room) empty() {
 	generation := r.head.Generation
 	proto.Reset(&r.head)
-	r.head.Generation, r.settings, r.shown = generation, &wire.RoomSettings{}, nil
+	r.head.Generation, r.settings, r.shown, r.people = generation, &wire.RoomSettings{}, nil, nil
 }
 
 // letGo drops members of a room that has ended, and tells their lists. When there are none the id waits to be free.

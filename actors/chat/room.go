@@ -14,7 +14,8 @@ type Room struct {
 	id       string
 	head     Head // not made: there is no such room
 	settings *wire.RoomSettings
-	shown    *wire.RoomMessage // the last message without its body; nil: not read yet. It is never changed
+	shown    *wire.RoomMessage  // the last message without its body; nil: not read yet. It is never changed
+	people   map[string]*Member // the rows of those who were asked for lately
 	idle
 }
 
@@ -48,7 +49,9 @@ func (r *Room) Epoch() uint64 { return uint64(r.head.Made)<<16 | r.head.Generati
 
 // Step does what a command asks at time now. It never blocks, and equal inputs give equal outputs.
 func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
-	r.last = now
+	if r.last = now; len(r.people) > peopleKept {
+		r.people = nil
+	}
 	s := step{Room: r, now: now.UnixMilli(), in: in, rows: rows, out: &out}
 	switch {
 	case in.Refused != nil:
@@ -113,12 +116,14 @@ type step struct {
 	rows core.Rows
 	out  *Output
 
-	named  []uint64           // for the next entry
-	people map[string]*Member // as this step has read and changed them
+	named []uint64 // for the next entry
 }
 
 func (s *step) put(at core.Row, v proto.Message) {
 	s.out.Puts = append(s.out.Puts, core.Put{Row: at, Value: v})
+	if at.Kind == OfMember && v == nil {
+		delete(s.people, at.ID)
+	}
 	if e, ok := v.(*Entry); ok && at.Offset == s.head.Last {
 		s.show(e.Said)
 	}

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"slices"
@@ -69,7 +70,8 @@ func (s *step) mentioned(users []string) (members []string) {
 // again answers what came before under its client id, or is too old for anybody to know; false: it is new.
 func (s *step) again(clientID string) (Reply, bool) {
 	sent := &Sent{}
-	known := s.rows.Get(sentRow(s.in.User, s.in.ID), sent)
+	newest := s.member(s.in.User).Newest
+	known := (newest == nil || bytes.Compare(s.in.ID[:], newest) <= 0) && s.rows.Get(sentRow(s.in.User, s.in.ID), sent)
 	switch made := idTime(s.in.ID); {
 	case known && sent.At < s.head.Made:
 		return refuse(core.IDExpired, "the client id is of a room that has ended"), true
@@ -104,6 +106,9 @@ func (s *step) write(m *wire.RoomMessage, by *Member, hidden bool) Reply {
 		s.add(m, by)
 	}
 	sent := &Sent{Offset: s.head.Offset, At: s.now, Digest: s.in.Digest}
+	if bytes.Compare(s.in.ID[:], by.Newest) > 0 {
+		by.Newest = slices.Clone(s.in.ID[:])
+	}
 	if m.ClientId != "" {
 		s.put(sentRow(s.in.User, s.in.ID), sent)
 	}
