@@ -134,7 +134,7 @@ func (a *activation) Receive(ctx actor.Context) {
 		case a.room != nil:
 			a.stepRoom(ctx, now, room.Tick{}, nil)
 		default:
-			a.out.actor.letGo(a, now)
+			a.out.actor.tickOwn(a, now)
 		}
 	case *stateQuery:
 		answer := &link.Down{Body: &link.Down_Answer{Answer: m.rest(a)}}

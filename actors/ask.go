@@ -63,6 +63,8 @@ func (s *shardActor) ask(e presence.Edge, a *link.Ask, now time.Time) {
 		s.askNaming(answer, a.GetApp(), w.Naming)
 	case *link.Ask_Consent:
 		s.askConsent(answer, a.GetApp(), w.Consent, now)
+	case *link.Ask_Viewers:
+		s.askViewers(answer, presence.Key{App: a.GetApp(), User: w.Viewers}, now)
 	case *link.Ask_Events:
 		s.askEvents(e, a.GetCall(), w.Events, now)
 		return

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -109,6 +110,9 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 	if proto.Unmarshal(act.GetCommand(), in.Wire) != nil {
 		return in, false
 	}
+	if v := act.GetViewers(); v != nil {
+		in.Viewers = &chat.Viewers{Everyone: v.Everyone, But: v.But, Invisible: v.Invisible}
+	}
 	copy(in.ID[:], act.GetId())
 	once := true
 	switch m := in.Wire.Method.(type) {
@@ -126,7 +130,7 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 func changes(c *wire.Command) bool {
 	switch c.Method.(type) {
 	case *wire.Command_History, *wire.Command_RoomGet, *wire.Command_RoomMembers, *wire.Command_Conversations,
-		*wire.Command_Cast:
+		*wire.Command_Cast, *wire.Command_Receipts, *wire.Command_Ack:
 		return false
 	case *wire.Command_Read:
 		return c.GetRead().Offset != 0
@@ -233,7 +237,7 @@ func (s *shardActor) endWaiting(now time.Time) {
 func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *effects {
 	e := &effects{narrowed: out.Narrowed}
 	if out.Alone != nil { // first: it may say more than the others are told
-		user := m.in.User
+		user := cmp.Or(m.in.User, m.in.From)
 		if a.own.kind == chat.ListKind {
 			user = a.key.User
 		}
@@ -244,11 +248,13 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 	} else if len(out.Said) > 0 {
 		e.said = append(e.said, said(a, "", &wire.Push{Messages: out.Said}))
 	}
-	if out.Read != nil {
-		e.said = append(e.said, said(a, m.in.User, &wire.Push{Conversations: []*wire.Conversation{out.Read}}))
+	for _, p := range out.After {
+		personal := said(a, p.Users[0], p.Push)
+		personal.Users = p.Users[1:]
+		e.said = append(e.said, personal)
 	}
 	if out.Cast != nil {
-		e.said = append(e.said, said(a, "", &wire.Push{Cast: []*wire.CastPush{out.Cast}}))
+		e.said = append(e.said, said(a, "", out.Cast))
 	}
 	if out.Joined != "" {
 		e.said = append(e.said, &link.RoomSaid{App: a.key.App, User: a.key.User, Joined: out.Joined})
@@ -304,11 +310,12 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 	return s.seq, nil
 }
 
-// letGo ends the activation of an actor that nobody has asked for a while.
-func (s *shardActor) letGo(a *activation, now time.Time) {
-	if a.commitQueue == nil && a.own.Idle(now) {
-		s.passivate(a)
-		return
-	}
+// tickOwn does what is due in an actor, or ends its activation if nobody has asked it for a while.
+func (s *shardActor) tickOwn(a *activation, now time.Time) {
 	s.due.set(a, now.Add(time.Second).UnixNano())
+	if !a.own.Idle(now) {
+		s.tellOwn(a.name(), &chat.Input{Due: true}, nil, now)
+	} else if a.commitQueue == nil {
+		s.passivate(a)
+	}
 }

@@ -50,6 +50,14 @@ func (s *shardActor) askConsent(answer *link.Answer, app string, c *link.Consent
 	}
 }
 
+// askViewers answers who may see a user's receipts.
+func (s *shardActor) askViewers(answer *link.Answer, k core.Key, now time.Time) {
+	if v := new(link.Viewers); s.holds(k, link.KindUser) {
+		v.Everyone, v.But, v.Invisible = s.lookAt(k, now).Viewers(presence.FieldReceipts)
+		answer.Viewers = v
+	}
+}
+
 func listOf(k core.Key) core.Actor { return core.Actor{Kind: chat.ListKind, Key: k} }
 
 // tellBlock tells the room that a user shares with another, if there is one, whether the user has blocked that one.
@@ -64,10 +72,12 @@ func (s *shardActor) tellBlock(p *proposal, k core.Key, other string, on bool, n
 // of conversations.
 func (s *shardActor) forgetRooms(p *proposal, k core.Key, messages bool, now time.Time) {
 	list := listOf(k)
-	for _, kind := range []byte{chat.OfKept, chat.OfLeft} {
+	for _, kind := range []byte{chat.OfKept, chat.OfLeft, chat.OfLater} {
 		from, to, some := core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}, false
 		ownRows{s, list}.Each(from, to, func(at core.Row, _ func(proto.Message)) bool {
-			s.tellRoom(p, k, at.ID, &chat.Told{What: &chat.Told_Erased{Erased: true}, Bodies: messages}, now)
+			if kind != chat.OfLater {
+				s.tellRoom(p, k, at.ID, &chat.Told{What: &chat.Told_Erased{Erased: true}, Bodies: messages}, now)
+			}
 			some = true
 			return true
 		})

@@ -49,3 +49,16 @@ func (h *hub) castLate(s *socket) {
 		newBroadcast(&wire.Push{Cast: late}).to(s)
 	}
 }
+
+// showPiece shows a piece of a message that grows to those who are in the room and keep up. The others notice the gap.
+func (h *hub) showPiece(n uint32, key presence.Key, push *wire.Push) {
+	r, cast := h.shards[n].rooms[key], newBroadcast(push)
+	if r == nil {
+		return
+	}
+	for _, seat := range r.seats {
+		if s := h.edge.sockets.byConn(seat.conn); s != nil && seat.hears() && !s.out.busy() {
+			h.tellOfRoom(key, s, cast)
+		}
+	}
+}

@@ -27,22 +27,28 @@ func (h *hub) said(n uint32, m *link.RoomSaid) {
 		h.listSaid(m, push)
 	case len(push.Cast) > 0:
 		h.cast(n, key, push.Cast[0])
+	case len(push.Append) > 0:
+		h.say(key)
+		h.showPiece(n, key, push)
 	case m.Withheld:
 		h.say(key)
 		h.eachHearer(key, m.Large, func(s *socket) { h.fallBehind(key, s) })
 	case m.User != "":
 		h.say(key)
-		h.sayAlone(key, m.User, push)
+		cast := newBroadcast(push)
+		for _, user := range append(slices.Clip(m.Users), m.User) {
+			h.sayAlone(key, user, cast)
+		}
 	default:
 		h.batch(key, m, push.Messages)
 	}
 }
 
-// sayAlone tells the sessions of one user: of entries all that hear the room, of a conversation those that follow it.
-func (h *hub) sayAlone(key presence.Key, user string, push *wire.Push) {
-	f, cast := h.followedRoom(key), newBroadcast(push)
+// sayAlone tells the sessions of one user that hear the room; of a conversation only those that follow it.
+func (h *hub) sayAlone(key presence.Key, user string, cast *broadcast) {
+	f := h.followedRoom(key)
 	for _, s := range h.edge.sessionsOf(presence.Key{App: key.App, User: user}) {
-		if h.follower(f, s).hears() || len(push.Messages) > 0 && h.seated(key, s) {
+		if h.follower(f, s).hears() || len(cast.push.Conversations) == 0 && h.seated(key, s) {
 			h.tellOfRoom(key, s, cast)
 		}
 	}

@@ -152,6 +152,10 @@ func (h *hub) postOutbox(s *socket, p *wire.OutboxPush) {
 // ack passes on how far a device has processed, if that is news.
 func (h *hub) commandAck(s *socket, c *wire.Command) *request.Fault {
 	r, m := s.session.reading(), c.GetAck()
+	if len(m.Rooms) > 0 {
+		h.ackRooms(s, c)
+		return nil
+	}
 	if r == nil {
 		return request.Bad("ack: this session does not read the outbox; say so in connect")
 	}

@@ -35,7 +35,7 @@ func (h *hub) askScattered(m *scattered) {
 	h.upSoon(m.up.Shard, call, m.up)
 }
 
-// askConsent gives a room a command with what the shards of its new members say. Later commands of the session wait
+// askConsent gives a room a command with what the shards of the users concerned say. Later commands of the session wait
 // meanwhile, so that a message does not overtake the join before it.
 func (h *hub) askConsent(q *questions, consents []*link.Up) {
 	x, act := q.s.session.extra(), q.list[0].GetAct()
@@ -44,8 +44,7 @@ func (h *hub) askConsent(q *questions, consents []*link.Up) {
 		var bad *wire.Error
 		for _, d := range answers {
 			bad = cmp.Or(bad, refusalOf(d))
-			act.Unwilling = append(act.Unwilling, d.GetAnswer().GetUnwilling()...)
-			act.Friends = append(act.Friends, d.GetAnswer().GetFriends()...)
+			request.Consented(act, d.GetAnswer())
 		}
 		if bad != nil {
 			q.s.refuseAs(q.c.Id, bad)
@@ -71,6 +70,22 @@ func (s *socket) holdBack(c *wire.Command) bool {
 		x.held = append(x.held, c)
 	}
 	return true
+}
+
+// ackRooms tells rooms what a device has got. One that loses it says so with how it stands after its failover.
+func (h *hub) ackRooms(s *socket, c *wire.Command) {
+	from := s.asker()
+	h.scatter(s, request.Consents(from, c), func(answers []*link.Down) {
+		if bad := refusalOf(answers[0]); bad != nil {
+			s.refuseAs(c.Id, bad)
+			return
+		}
+		for _, at := range c.GetAck().Rooms {
+			up := request.Acked(from, at, answers[0].GetAnswer().Viewers)
+			h.pass(h.edge.hubOf(up.Shard), &relayed{up.Shard, up})
+		}
+		h.answer(s, request.Of(c).Done(c))
+	})
 }
 
 // commandHistories reads a page of each of several rooms.

@@ -16,9 +16,9 @@ type Table map[core.Row][]byte
 // Put makes the changes of a step.
 func (t Table) Put(puts []core.Put) {
 	for _, p := range puts {
-		if p.Through != 0 {
+		if p.Through.Kind != 0 {
 			maps.DeleteFunc(t, func(at core.Row, _ []byte) bool {
-				return at.Kind == p.Kind && p.Offset <= at.Offset && at.Offset <= p.Through
+				return at.Kind == p.Kind && order(p.Row, at) <= 0 && order(at, p.Through) <= 0
 			})
 			continue
 		}
@@ -43,9 +43,12 @@ func (t Table) Get(at core.Row, into proto.Message) bool {
 	return ok
 }
 
+func order(a, b core.Row) int {
+	return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Offset, b.Offset))
+}
+
 // Each implements core.Rows.
 func (t Table) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) bool) {
-	order := func(a, b core.Row) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Offset, b.Offset)) }
 	var rows []core.Row
 	for at := range t {
 		if at.Kind == from.Kind && order(from, at) <= 0 && order(at, to) <= 0 {

@@ -13,7 +13,7 @@ import (
 type Actor interface {
 	// Step does what is asked at time now. It never blocks, and equal inputs give equal outputs.
 	Step(now time.Time, in *Input, rows core.Rows) Output
-	// Deadline is when the actor may go.
+	// Deadline is when the actor may go, or else wants Input.Due.
 	Deadline() (time.Time, bool)
 	// Idle reports that nothing would be lost with it.
 	Idle(now time.Time) bool
@@ -29,6 +29,7 @@ type Input struct {
 
 	Unwilling []string           // whom the command must not make members, as their shards have said
 	Friends   []string           // who has approved User as a contact
+	Viewers   *Viewers           // of User's receipts; nil: not known
 	Pages     int                // of several rooms, which share the bytes of one
 	Defaults  *wire.RoomSettings // of the room's kind
 	Waited    bool               // it is given again: see Output.Wait
@@ -38,6 +39,12 @@ type Input struct {
 	Refused *Tell // what another actor has not taken
 	Due     bool  // the time that an earlier output has named has come
 	Blocks  bool  // with Told.Other: the list's user has blocked that one
+}
+
+// Personal is for the sessions of some members.
+type Personal struct {
+	Users []string
+	Push  *wire.Push
 }
 
 // Tell is for an actor of another shard. It is kept until that has taken it, once.
@@ -52,10 +59,10 @@ type Output struct {
 	Puts   []core.Put
 	Tells  []Tell
 	Said   []*wire.RoomMessage
-	Alone  *wire.Push         // for the sessions of Input.User, or of the list's
-	Read   *wire.Conversation // for the sessions of Input.User, after Said
-	Cast   *wire.CastPush     // for those who are there, if they keep up
-	Joined string             // a room that the list's user belongs to now
+	Alone  *wire.Push // for the sessions of Input.User, or of the list's
+	After  []Personal // follows Said
+	Cast   *wire.Push // for those who are there, if they keep up
+	Joined string     // a room that the list's user belongs to now
 	Reply  Reply
 	Due    int64 // Unix ms: give the actor Input.Due then; 0: it needs none, or has one
 	NotDue int64 // an earlier Due that does not count any more
@@ -83,6 +90,13 @@ func refuse(code core.Code, format string, args ...any) Reply {
 type idle struct{ last time.Time }
 
 const stay = 10 * time.Second
+
+// use notes an input. The actor's own timers do not keep it.
+func (i *idle) use(now time.Time, in *Input) {
+	if !in.Due || i.last.IsZero() {
+		i.last = now
+	}
+}
 
 // Deadline implements Actor.
 func (i *idle) Deadline() (time.Time, bool) { return i.last.Add(stay), true }

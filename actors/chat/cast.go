@@ -16,7 +16,8 @@ func (s *step) cast(m *wire.Cast) Reply {
 	}
 	blocked, wait := s.unheard(by)
 	if s.out.Wait = wait; !wait && !blocked {
-		s.out.Cast = &wire.CastPush{Room: s.id, From: s.in.User, Key: m.Key, To: m.To, Body: m.Body}
+		cast := &wire.CastPush{Room: s.id, From: s.in.User, Key: m.Key, To: m.To, Body: m.Body}
+		s.out.Cast = &wire.Push{Cast: []*wire.CastPush{cast}}
 	}
 	return Reply{}
 }

@@ -49,10 +49,18 @@ func (s *step) delete(m *wire.Delete) Reply {
 	return s.change(of, by, &wire.RoomMessage{Deleted: true})
 }
 
+// entry is nil if it is not kept.
+func (s *step) entry(offset uint64) *Entry {
+	if e := new(Entry); s.rows.Get(entryRow(offset), e) {
+		return e
+	}
+	return nil
+}
+
 // message is the entry of a message; nil if there is none that the caller may know of.
 func (s *step) message(offset uint64, by *Member) *Entry {
-	e := &Entry{}
-	if !s.rows.Get(entryRow(offset), e) || s.seen(e).Body == "" && !e.Said.Deleted || e.Said.Edits != 0 {
+	e := s.entry(offset)
+	if e == nil || s.hidden(e) || e.Said.Body == "" && !e.Said.Deleted || e.Said.Edits != 0 {
 		return nil
 	}
 	if !s.in.Backend && e.Said.From != s.in.User && (by.role() == NoRole || offset < s.floor()) {
@@ -77,12 +85,28 @@ func (s *step) change(of *Entry, by *Member, m *wire.RoomMessage) Reply {
 	if blocked && !m.Deleted && of.Only == "" {
 		return s.write(m, by, true)
 	}
+	return s.rewrite(of, by, m)
+}
+
+// replace stores a message as m says. One that grew has ended with that.
+func (s *step) replace(of *Entry, m *wire.RoomMessage) {
+	if of.Said.Open {
+		s.stopGrowing(of.Said.Offset)
+	}
+	if m.Deleted {
+		s.dropReactions(of)
+	}
 	s.head.Bytes -= of.size()
 	present(of.Said, m)
 	s.head.Bytes += of.size()
-	of.Changed = s.head.Offset + 1
-	s.out.Withheld = s.sinceJoin() && (m.Edits < s.head.Joined || s.settings.Enter == "everyone")
 	s.put(entryRow(of.Said.Offset), of)
+}
+
+// rewrite is replace with an entry that tells of it.
+func (s *step) rewrite(of *Entry, by *Member, m *wire.RoomMessage) Reply {
+	s.replace(of, m)
+	of.Changed = s.head.Offset + 1
+	s.out.Withheld = s.out.Withheld || s.notForAll(m.Edits)
 	r := s.write(&wire.RoomMessage{ClientId: m.ClientId, Edits: m.Edits}, by, of.Only != "")
 	told := &s.out.Said
 	if of.Only != "" {
@@ -97,4 +121,5 @@ func (s *step) change(of *Entry, by *Member, m *wire.RoomMessage) Reply {
 // present has a message, or the entry of a change, say what the message says now.
 func present(m, now *wire.RoomMessage) {
 	m.Body, m.Preview, m.Deleted, m.EditedAt = now.Body, now.Preview, now.Deleted, now.EditedAt
+	m.Text, m.Open = now.Text, false
 }

@@ -32,20 +32,26 @@ type Head struct {
 	Count         uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`   // messages up to it
 	First         uint64                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`   // the oldest entry that is kept
 	Members       uint32                 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
-	Generation    uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`     // of the shard, when this was written …
-	Began         uint64                 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`               // … and the last offset when it became that
-	At            int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                     // when the last entry was written, Unix ms
-	Last          uint64                 `protobuf:"varint,12,opt,name=last,proto3" json:"last,omitempty"`                // offset of the last message
-	Mentions      []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"` // the latest messages that mention all
-	Bytes         uint64                 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`               // that are kept
-	Trimmed       uint64                 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`          // messages before first
-	Due           int64                  `protobuf:"varint,15,opt,name=due,proto3" json:"due,omitempty"`                  // when something ends next, Unix ms
-	Ended         int64                  `protobuf:"varint,10,opt,name=ended,proto3" json:"ended,omitempty"`              // Unix ms; then there is nothing else but due
-	Ver           uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                  // the entry that changed settings or document last
-	Owner         string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`               // "": the application
-	Joined        uint64                 `protobuf:"varint,17,opt,name=joined,proto3" json:"joined,omitempty"`            // the last entry that made somebody a member
-	Asking        uint32                 `protobuf:"varint,18,opt,name=asking,proto3" json:"asking,omitempty"`            // users who ask to join
-	Telling       string                 `protobuf:"bytes,19,opt,name=telling,proto3" json:"telling,omitempty"`           // members from this id on have yet to be told that the room was closed, or opened
+	Generation    uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`                 // of the shard, when this was written …
+	Began         uint64                 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`                           // … and the last offset when it became that
+	At            int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                 // when the last entry was written, Unix ms
+	Last          uint64                 `protobuf:"varint,12,opt,name=last,proto3" json:"last,omitempty"`                            // offset of the last message
+	Mentions      []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`             // the latest messages that mention all
+	Bytes         uint64                 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`                           // that are kept
+	Trimmed       uint64                 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                      // messages before first
+	Due           int64                  `protobuf:"varint,15,opt,name=due,proto3" json:"due,omitempty"`                              // when the log is trimmed next, or more members are told, Unix ms
+	Ended         int64                  `protobuf:"varint,10,opt,name=ended,proto3" json:"ended,omitempty"`                          // Unix ms; then there is nothing else but due
+	Ver           uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                              // the entry that changed settings or document last
+	Owner         string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                           // "": the application
+	Joined        uint64                 `protobuf:"varint,17,opt,name=joined,proto3" json:"joined,omitempty"`                        // the last entry that made somebody a member
+	Asking        uint32                 `protobuf:"varint,18,opt,name=asking,proto3" json:"asking,omitempty"`                        // users who ask to join
+	Telling       string                 `protobuf:"bytes,19,opt,name=telling,proto3" json:"telling,omitempty"`                       // members from this id on have yet to be told that the room was closed, or opened
+	Alarm         int64                  `protobuf:"varint,20,opt,name=alarm,proto3" json:"alarm,omitempty"`                          // the earliest of all times here, as the shard was told it
+	Numbers       uint32                 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"`                      // that members were given
+	Reacted       []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages whose reactions no entry has told yet, …
+	ReactedAt     int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // … and when the last such entry was written
+	Growing       []*Growing             `protobuf:"bytes,24,rep,name=growing,proto3" json:"growing,omitempty"`
+	Receipts      bool                   `protobuf:"varint,25,opt,name=receipts,proto3" json:"receipts,omitempty"` // there is a row of them
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -213,6 +219,48 @@ func (x *Head) GetTelling() string {
 	return ""
 }
 
+func (x *Head) GetAlarm() int64 {
+	if x != nil {
+		return x.Alarm
+	}
+	return 0
+}
+
+func (x *Head) GetNumbers() uint32 {
+	if x != nil {
+		return x.Numbers
+	}
+	return 0
+}
+
+func (x *Head) GetReacted() []uint64 {
+	if x != nil {
+		return x.Reacted
+	}
+	return nil
+}
+
+func (x *Head) GetReactedAt() int64 {
+	if x != nil {
+		return x.ReactedAt
+	}
+	return 0
+}
+
+func (x *Head) GetGrowing() []*Growing {
+	if x != nil {
+		return x.Growing
+	}
+	return nil
+}
+
+func (x *Head) GetReceipts() bool {
+	if x != nil {
+		return x.Receipts
+	}
+	return false
+}
+
 // Member is somebody who belongs to the room, or did: who has left goes on to have written what is there.
 type Member struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -235,6 +283,7 @@ type Member struct {
 	Entries       uint64                 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                           // that it has written, …
 	Skip          uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                 // … and the last of them whose number is round: see Entry
 	Newest        []byte                 `protobuf:"bytes,20,opt,name=newest,proto3" json:"newest,omitempty"`                              // the greatest client id that it has used: a greater one need not be looked up
+	Number        uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"`                             // stands for it where an erasure would not find its name; 0: none yet
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -402,16 +451,25 @@ func (x *Member) GetNewest() []byte {
 	return nil
 }
 
+func (x *Member) GetNumber() uint32 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
 // Entry is an entry of the log. Its room and offset are those of its row.
 type Entry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Said          *wire.RoomMessage      `protobuf:"bytes,1,opt,name=said,proto3" json:"said,omitempty"`
-	Before        uint64                 `protobuf:"varint,2,opt,name=before,proto3" json:"before,omitempty"`      // the entry before of whom it is from
-	Own           uint64                 `protobuf:"varint,4,opt,name=own,proto3" json:"own,omitempty"`            // how many messages that one had sent then
-	Only          string                 `protobuf:"bytes,3,opt,name=only,proto3" json:"only,omitempty"`           // nobody else sees it: the other one has blocked who wrote it
-	Changed       uint64                 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`    // the last entry that edits or deletes it
-	Named         []uint64               `protobuf:"varint,6,rep,packed,name=named,proto3" json:"named,omitempty"` // for each member whose role changes here, the entry before in which it did
-	Skip          uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`          // an entry further back of whom it is from, so that long ways are few steps
+	Before        uint64                 `protobuf:"varint,2,opt,name=before,proto3" json:"before,omitempty"`                              // the entry before of whom it is from
+	Own           uint64                 `protobuf:"varint,4,opt,name=own,proto3" json:"own,omitempty"`                                    // how many messages that one had sent then
+	Only          string                 `protobuf:"bytes,3,opt,name=only,proto3" json:"only,omitempty"`                                   // nobody else sees it: the other one has blocked who wrote it
+	Changed       uint64                 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`                            // the last entry that edits or deletes it
+	Named         []uint64               `protobuf:"varint,6,rep,packed,name=named,proto3" json:"named,omitempty"`                         // for each member whose role changes here, the entry before in which it did
+	Skip          uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`                                  // an entry further back of whom it is from, so that long ways are few steps
+	LastReply     uint64                 `protobuf:"varint,8,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`       // to this message
+	ReplyBefore   uint64                 `protobuf:"varint,9,opt,name=reply_before,json=replyBefore,proto3" json:"reply_before,omitempty"` // to the same message as this one
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -491,6 +549,20 @@ func (x *Entry) GetNamed() []uint64 {
 func (x *Entry) GetSkip() uint64 {
 	if x != nil {
 		return x.Skip
+	}
+	return 0
+}
+
+func (x *Entry) GetLastReply() uint64 {
+	if x != nil {
+		return x.LastReply
+	}
+	return 0
+}
+
+func (x *Entry) GetReplyBefore() uint64 {
+	if x != nil {
+		return x.ReplyBefore
 	}
 	return 0
 }
@@ -617,6 +689,8 @@ type Told struct {
 	//	*Told_Member
 	//	*Told_Blocks
 	//	*Told_Erased
+	//	*Told_Due
+	//	*Told_Failed
 	What          isTold_What `protobuf_oneof:"what"`
 	Other         string      `protobuf:"bytes,4,opt,name=other,proto3" json:"other,omitempty"`    // with member: whom the user shares the room with, if it is a room of two
 	Bodies        bool        `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"` // with erased: and all that I have said
@@ -689,6 +763,24 @@ func (x *Told) GetErased() bool {
 	return false
 }
 
+func (x *Told) GetDue() *Later {
+	if x != nil {
+		if x, ok := x.What.(*Told_Due); ok {
+			return x.Due
+		}
+	}
+	return nil
+}
+
+func (x *Told) GetFailed() *Later {
+	if x != nil {
+		if x, ok := x.What.(*Told_Failed); ok {
+			return x.Failed
+		}
+	}
+	return nil
+}
+
 func (x *Told) GetOther() string {
 	if x != nil {
 		return x.Other
@@ -726,17 +818,378 @@ type Told_Erased struct {
 	Erased bool `protobuf:"varint,3,opt,name=erased,proto3,oneof"` // a user: forget me
 }
 
+type Told_Due struct {
+	Due *Later `protobuf:"bytes,7,opt,name=due,proto3,oneof"` // a user: write this now
+}
+
+type Told_Failed struct {
+	Failed *Later `protobuf:"bytes,8,opt,name=failed,proto3,oneof"` // a room: I have not
+}
+
 func (*Told_Member) isTold_What() {}
 
 func (*Told_Blocks) isTold_What() {}
 
 func (*Told_Erased) isTold_What() {}
 
+func (*Told_Due) isTold_What() {}
+
+func (*Told_Failed) isTold_What() {}
+
+// Keys are the reactions of one member to one message.
+type Keys struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Keys          []string               `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Keys) Reset() {
+	*x = Keys{}
+	mi := &file_actors_chat_chat_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Keys) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Keys) ProtoMessage() {}
+
+func (x *Keys) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_chat_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Keys.ProtoReflect.Descriptor instead.
+func (*Keys) Descriptor() ([]byte, []int) {
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Keys) GetKeys() []string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+// Growing is a message that is open.
+type Growing struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
+	Ends          int64                  `protobuf:"varint,2,opt,name=ends,proto3" json:"ends,omitempty"` // at the earliest, Unix ms
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Growing) Reset() {
+	*x = Growing{}
+	mi := &file_actors_chat_chat_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Growing) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Growing) ProtoMessage() {}
+
+func (x *Growing) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_chat_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Growing.ProtoReflect.Descriptor instead.
+func (*Growing) Descriptor() ([]byte, []int) {
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Growing) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Growing) GetEnds() int64 {
+	if x != nil {
+		return x.Ends
+	}
+	return 0
+}
+
+// Tail is the latest pieces of its text, so that the entry is not written again for each.
+type Tail struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Text          string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
+	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"` // of the last one, Unix ms
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Tail) Reset() {
+	*x = Tail{}
+	mi := &file_actors_chat_chat_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Tail) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Tail) ProtoMessage() {}
+
+func (x *Tail) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_chat_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Tail.ProtoReflect.Descriptor instead.
+func (*Tail) Descriptor() ([]byte, []int) {
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Tail) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *Tail) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+// Marks are the receipts of all members.
+type Marks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Marks         []*Mark                `protobuf:"bytes,1,rep,name=marks,proto3" json:"marks,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Marks) Reset() {
+	*x = Marks{}
+	mi := &file_actors_chat_chat_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Marks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Marks) ProtoMessage() {}
+
+func (x *Marks) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_chat_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Marks.ProtoReflect.Descriptor instead.
+func (*Marks) Descriptor() ([]byte, []int) {
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Marks) GetMarks() []*Mark {
+	if x != nil {
+		return x.Marks
+	}
+	return nil
+}
+
+type Mark struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Number        uint32                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	Delivered     uint64                 `protobuf:"varint,3,opt,name=delivered,proto3" json:"delivered,omitempty"` // as others may see it
+	Read          uint64                 `protobuf:"varint,4,opt,name=read,proto3" json:"read,omitempty"`
+	Hides         []uint32               `protobuf:"varint,5,rep,packed,name=hides,proto3" json:"hides,omitempty"`                               // from the members with these numbers
+	ToldDelivered uint64                 `protobuf:"varint,6,opt,name=told_delivered,json=toldDelivered,proto3" json:"told_delivered,omitempty"` // what it was told of the others
+	ToldRead      uint64                 `protobuf:"varint,7,opt,name=told_read,json=toldRead,proto3" json:"told_read,omitempty"`
+	Since         uint64                 `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"` // as in Member
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Mark) Reset() {
+	*x = Mark{}
+	mi := &file_actors_chat_chat_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Mark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Mark) ProtoMessage() {}
+
+func (x *Mark) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_chat_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Mark.ProtoReflect.Descriptor instead.
+func (*Mark) Descriptor() ([]byte, []int) {
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Mark) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Mark) GetNumber() uint32 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Mark) GetDelivered() uint64 {
+	if x != nil {
+		return x.Delivered
+	}
+	return 0
+}
+
+func (x *Mark) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
+func (x *Mark) GetHides() []uint32 {
+	if x != nil {
+		return x.Hides
+	}
+	return nil
+}
+
+func (x *Mark) GetToldDelivered() uint64 {
+	if x != nil {
+		return x.ToldDelivered
+	}
+	return 0
+}
+
+func (x *Mark) GetToldRead() uint64 {
+	if x != nil {
+		return x.ToldRead
+	}
+	return 0
+}
+
+func (x *Mark) GetSince() uint64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+// Later is a message that waits for its time.
+type Later struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Message       *wire.ScheduledMessage `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	Backend       bool                   `protobuf:"varint,2,opt,name=backend,proto3" json:"backend,omitempty"` // the application has sent it for the user
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Later) Reset() {
+	*x = Later{}
+	mi := &file_actors_chat_chat_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Later) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Later) ProtoMessage() {}
+
+func (x *Later) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_chat_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Later.ProtoReflect.Descriptor instead.
+func (*Later) Descriptor() ([]byte, []int) {
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Later) GetMessage() *wire.ScheduledMessage {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *Later) GetBackend() bool {
+	if x != nil {
+		return x.Backend
+	}
+	return false
+}
+
 var File_actors_chat_chat_proto protoreflect.FileDescriptor
 
 const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xb8\x03\n" +
+	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xed\x04\n" +
 	"\x04Head\x12\x12\n" +
 	"\x04made\x18\x01 \x01(\x03R\x04made\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x14\n" +
@@ -759,7 +1212,14 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x05owner\x18\r \x01(\tR\x05owner\x12\x16\n" +
 	"\x06joined\x18\x11 \x01(\x04R\x06joined\x12\x16\n" +
 	"\x06asking\x18\x12 \x01(\rR\x06asking\x12\x18\n" +
-	"\atelling\x18\x13 \x01(\tR\atelling\"\xd2\x03\n" +
+	"\atelling\x18\x13 \x01(\tR\atelling\x12\x14\n" +
+	"\x05alarm\x18\x14 \x01(\x03R\x05alarm\x12\x18\n" +
+	"\anumbers\x18\x15 \x01(\rR\anumbers\x12\x18\n" +
+	"\areacted\x18\x16 \x03(\x04R\areacted\x12\x1d\n" +
+	"\n" +
+	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12.\n" +
+	"\agrowing\x18\x18 \x03(\v2\x14.muster.chat.GrowingR\agrowing\x12\x1a\n" +
+	"\breceipts\x18\x19 \x01(\bR\breceipts\"\xea\x03\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x12\n" +
@@ -782,7 +1242,8 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x18\n" +
 	"\aentries\x18\x12 \x01(\x04R\aentries\x12\x12\n" +
 	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x16\n" +
-	"\x06newest\x18\x14 \x01(\fR\x06newest\"\xb5\x01\n" +
+	"\x06newest\x18\x14 \x01(\fR\x06newest\x12\x16\n" +
+	"\x06number\x18\x15 \x01(\rR\x06number\"\xf7\x01\n" +
 	"\x05Entry\x12*\n" +
 	"\x04said\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\x04said\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\x12\x10\n" +
@@ -790,22 +1251,49 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x04only\x18\x03 \x01(\tR\x04only\x12\x18\n" +
 	"\achanged\x18\x05 \x01(\x04R\achanged\x12\x14\n" +
 	"\x05named\x18\x06 \x03(\x04R\x05named\x12\x12\n" +
-	"\x04skip\x18\a \x01(\x04R\x04skip\"F\n" +
+	"\x04skip\x18\a \x01(\x04R\x04skip\x12\x1d\n" +
+	"\n" +
+	"last_reply\x18\b \x01(\x04R\tlastReply\x12!\n" +
+	"\freply_before\x18\t \x01(\x04R\vreplyBefore\"F\n" +
 	"\x04Sent\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\x04R\x06digest\"Y\n" +
 	"\x04Kept\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12;\n" +
-	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xa0\x01\n" +
+	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xf6\x01\n" +
 	"\x04Told\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
-	"\x06erased\x18\x03 \x01(\bH\x00R\x06erased\x12\x14\n" +
+	"\x06erased\x18\x03 \x01(\bH\x00R\x06erased\x12&\n" +
+	"\x03due\x18\a \x01(\v2\x12.muster.chat.LaterH\x00R\x03due\x12,\n" +
+	"\x06failed\x18\b \x01(\v2\x12.muster.chat.LaterH\x00R\x06failed\x12\x14\n" +
 	"\x05other\x18\x04 \x01(\tR\x05other\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
 	"\x05ended\x18\x06 \x01(\bR\x05endedB\x06\n" +
-	"\x04whatB\x14Z\x12muster/actors/chatb\x06proto3"
+	"\x04what\"\x1a\n" +
+	"\x04Keys\x12\x12\n" +
+	"\x04keys\x18\x01 \x03(\tR\x04keys\"5\n" +
+	"\aGrowing\x12\x16\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x12\n" +
+	"\x04ends\x18\x02 \x01(\x03R\x04ends\"*\n" +
+	"\x04Tail\x12\x12\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\x12\x0e\n" +
+	"\x02at\x18\x02 \x01(\x03R\x02at\"0\n" +
+	"\x05Marks\x12'\n" +
+	"\x05marks\x18\x01 \x03(\v2\x11.muster.chat.MarkR\x05marks\"\xd4\x01\n" +
+	"\x04Mark\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\rR\x06number\x12\x1c\n" +
+	"\tdelivered\x18\x03 \x01(\x04R\tdelivered\x12\x12\n" +
+	"\x04read\x18\x04 \x01(\x04R\x04read\x12\x14\n" +
+	"\x05hides\x18\x05 \x03(\rR\x05hides\x12%\n" +
+	"\x0etold_delivered\x18\x06 \x01(\x04R\rtoldDelivered\x12\x1b\n" +
+	"\ttold_read\x18\a \x01(\x04R\btoldRead\x12\x14\n" +
+	"\x05since\x18\b \x01(\x04R\x05since\"X\n" +
+	"\x05Later\x125\n" +
+	"\amessage\x18\x01 \x01(\v2\x1b.muster.v1.ScheduledMessageR\amessage\x12\x18\n" +
+	"\abackend\x18\x02 \x01(\bR\abackendB\x14Z\x12muster/actors/chatb\x06proto3"
 
 var (
 	file_actors_chat_chat_proto_rawDescOnce sync.Once
@@ -819,7 +1307,7 @@ func file_actors_chat_chat_proto_rawDescGZIP() []byte {
 	return file_actors_chat_chat_proto_rawDescData
 }
 
-var file_actors_chat_chat_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_actors_chat_chat_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_actors_chat_chat_proto_goTypes = []any{
 	(*Head)(nil),                      // 0: muster.chat.Head
 	(*Member)(nil),                    // 1: muster.chat.Member
@@ -827,17 +1315,29 @@ var file_actors_chat_chat_proto_goTypes = []any{
 	(*Sent)(nil),                      // 3: muster.chat.Sent
 	(*Kept)(nil),                      // 4: muster.chat.Kept
 	(*Told)(nil),                      // 5: muster.chat.Told
-	(*wire.RoomMessage)(nil),          // 6: muster.v1.RoomMessage
-	(*wire.ConversationSettings)(nil), // 7: muster.v1.ConversationSettings
+	(*Keys)(nil),                      // 6: muster.chat.Keys
+	(*Growing)(nil),                   // 7: muster.chat.Growing
+	(*Tail)(nil),                      // 8: muster.chat.Tail
+	(*Marks)(nil),                     // 9: muster.chat.Marks
+	(*Mark)(nil),                      // 10: muster.chat.Mark
+	(*Later)(nil),                     // 11: muster.chat.Later
+	(*wire.RoomMessage)(nil),          // 12: muster.v1.RoomMessage
+	(*wire.ConversationSettings)(nil), // 13: muster.v1.ConversationSettings
+	(*wire.ScheduledMessage)(nil),     // 14: muster.v1.ScheduledMessage
 }
 var file_actors_chat_chat_proto_depIdxs = []int32{
-	6, // 0: muster.chat.Entry.said:type_name -> muster.v1.RoomMessage
-	7, // 1: muster.chat.Kept.settings:type_name -> muster.v1.ConversationSettings
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	7,  // 0: muster.chat.Head.growing:type_name -> muster.chat.Growing
+	12, // 1: muster.chat.Entry.said:type_name -> muster.v1.RoomMessage
+	13, // 2: muster.chat.Kept.settings:type_name -> muster.v1.ConversationSettings
+	11, // 3: muster.chat.Told.due:type_name -> muster.chat.Later
+	11, // 4: muster.chat.Told.failed:type_name -> muster.chat.Later
+	10, // 5: muster.chat.Marks.marks:type_name -> muster.chat.Mark
+	14, // 6: muster.chat.Later.message:type_name -> muster.v1.ScheduledMessage
+	7,  // [7:7] is the sub-list for method output_type
+	7,  // [7:7] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_chat_proto_init() }
@@ -849,6 +1349,8 @@ func file_actors_chat_chat_proto_init() {
 		(*Told_Member)(nil),
 		(*Told_Blocks)(nil),
 		(*Told_Erased)(nil),
+		(*Told_Due)(nil),
+		(*Told_Failed)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -856,7 +1358,7 @@ func file_actors_chat_chat_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_chat_proto_rawDesc), len(file_actors_chat_chat_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -17,6 +17,9 @@ const (
 	peopleKept  = 256 // rows of members that a room holds between its steps
 )
 
+// tellEvery is the least time between two words of a room about reactions, or receipts, in ms.
+const tellEvery = 1000
+
 // Client ids are known for a day and an hour after the time in them.
 const (
 	idAge   = 24 * time.Hour

@@ -61,17 +61,8 @@ func blank(m *wire.RoomMessage) *wire.RoomMessage {
 	return &wire.RoomMessage{Room: m.Room, Offset: m.Offset, At: m.At, Count: m.Count}
 }
 
-// seen is what the caller may see of an entry.
-func (s *step) seen(e *Entry) *wire.RoomMessage {
-	hidden := e.Only != "" && e.Only != s.in.User && s.in.User != ""
-	if hidden || e.Said.Edits != 0 && e.Said.Edits < s.floor() {
-		return blank(e.Said)
-	}
-	if d := e.Said.RoomChange.GetDocument(); d != nil {
-		s.visible(d, s.member(s.in.User).role())
-	}
-	return e.Said
-}
+// hidden reports that an entry is for its author alone, who is not the caller.
+func (s *step) hidden(e *Entry) bool { return e.Only != "" && e.Only != s.in.User && s.in.User != "" }
 
 // blocks notes whether a member wants to hear the other one.
 func (s *step) blocks(user string, on bool) Reply {

@@ -27,6 +27,9 @@
 //	make.go, end.go         how it begins, and ends
 //	send.go, change.go      what is said, edited and deleted
 //	history.go, trim.go     read again, and not kept any more
+//	react.go, thread.go     reactions, replies
+//	grow.go, later.go       messages that grow, and that wait for their time
+//	receipts.go, timers.go  delivered and read; what happens by itself
 //	cast.go                 what is only shown
 //	member.go, rights.go    who belongs to it, and may do what
 //	join.go, moderate.go    how that changes: by users themselves, and by others

@@ -30,21 +30,25 @@ func (s *step) end() Reply {
 	s.out.Said = append(s.out.Said, &wire.RoomMessage{
 		Room: s.id, Offset: s.head.Offset + 1, From: s.in.User, At: uint64(s.now), Count: s.head.Count, Ended: true,
 	})
-	s.wakeAt(0)
+	for _, g := range s.head.Growing {
+		s.put(tailRow(g.Offset), nil)
+	}
 	s.empty()
 	s.head.Ended, s.out.Narrowed = s.now, true
 	s.put(settingsRow(), nil)
 	s.put(documentRow(), nil)
-	s.out.Puts = append(s.out.Puts, core.Put{Row: entryRow(0), Through: math.MaxUint64})
+	s.put(marksRow(), nil)
+	s.dropRange(entryRow(0), entryRow(math.MaxUint64))
+	s.dropRange(keysRow(0, 0), keysRow(math.MaxUint64, 0))
 	s.letGo()
 	return done
 }
 
 // empty makes the room one that was never made.
 func (r *Room) empty() {
-	generation := r.head.Generation
-	proto.Reset(&r.head)
-	r.head.Generation, r.settings, r.shown, r.people = generation, &wire.RoomSettings{}, nil, nil
+	generation, alarm := r.head.Generation, r.head.Alarm
+	*r = Room{id: r.id, idle: r.idle, settings: &wire.RoomSettings{}}
+	r.head.Generation, r.head.Alarm = generation, alarm
 }
 
 // letGo drops members of a room that has ended, and tells their lists. When there are none the id waits to be free.

@@ -29,10 +29,10 @@ func (s *step) forget(user string, bodies bool) Reply {
 		e.Said.From, e.Said.ClientId = "", ""
 		if hidden := e.Only != ""; bodies || hidden { // what only its author saw nobody sees any more
 			e.Only = ""
-			s.head.Bytes -= uint64(len(e.Said.Body) + len(e.Said.Preview))
-			e.Said.Body, e.Said.Preview, e.Said.Deleted = "", "", e.Said.Deleted || e.Said.Body != ""
+			s.replace(e, &wire.RoomMessage{Deleted: e.Said.Deleted || e.Said.Body != "", EditedAt: e.Said.EditedAt})
+		} else {
+			s.put(entryRow(m.Last), e)
 		}
-		s.put(entryRow(m.Last), e)
 		return e.Before
 	})
 	s.put(headRow(), &s.head)

@@ -19,9 +19,17 @@ func (s *step) history(m *wire.History) Reply {
 		First: max(s.head.First, s.floor()),
 	}
 	limit := min(int(cmp.Or(m.Limit, page)), MaxPage)
-	if m.After != nil {
+	if s.member(s.in.User).role() != NoRole {
+		p.Ticks = s.ticks(s.in.User, s.rows)
+	}
+	switch {
+	case m.ReplyTo != 0:
+		if !s.replies(p, m, limit) {
+			return s.noMessage("history.reply_to, or before")
+		}
+	case m.After != nil:
 		s.after(p, *m.After, limit)
-	} else {
+	default:
 		s.before(p, min(cmp.Or(m.Before, s.head.Offset+1), s.head.Offset+1), limit)
 	}
 	return Reply{Wire: &wire.Reply{Body: &wire.Reply_History{History: p}}}
@@ -67,11 +75,23 @@ func (s *step) entries(from, to uint64, visit func(*wire.RoomMessage) bool) {
 	s.rows.Each(entryRow(from), entryRow(to), func(_ core.Row, read func(proto.Message)) bool {
 		e := &Entry{}
 		read(e)
-		if e.Said.Edits != 0 && e.Said.EditedAt == 0 { // else it is one that says by itself
-			of := &Entry{Said: &wire.RoomMessage{Deleted: true}} // as is one that is not kept any more
-			s.rows.Get(entryRow(e.Said.Edits), of)
-			present(e.Said, of.Said)
-		}
 		return visit(s.seen(e))
 	})
+}
+
+// seen makes of a stored entry what the caller is shown of it now.
+func (s *step) seen(e *Entry) *wire.RoomMessage {
+	m := e.Said
+	switch {
+	case s.hidden(e) || m.Edits != 0 && m.Edits < s.floor():
+		return blank(m)
+	case m.Edits != 0 && m.EditedAt == 0: // else it is one that says by itself
+		present(m, cmp.Or(s.entry(m.Edits).GetSaid(), &wire.RoomMessage{Deleted: true}))
+	case m.RoomChange.GetDocument() != nil:
+		s.visible(m.RoomChange.Document, s.member(s.in.User).role())
+	case m.Open:
+		m.Text += s.tail(m.Offset).Text
+	}
+	s.showReactions(m)
+	return m
 }

@@ -17,8 +17,9 @@ type List struct {
 
 // Kinds of the rows of a list, by room.
 const (
-	OfKept = 'c'
-	OfLeft = 'l' // the user no longer belongs to it; it still names the user
+	OfKept  = 'c'
+	OfLeft  = 'l' // the user no longer belongs to it; it still names the user
+	OfLater = 'q' // a message for later, by its client id
 )
 
 // MaxConversations is how many a user has at most.
@@ -40,12 +41,16 @@ func RestoreList(user string, _ core.Rows, _ uint64) Actor { return &List{user: 
 
 // Step implements Actor.
 func (l *List) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
-	l.last = now
+	l.use(now, in)
 	switch m := in.Wire.GetMethod().(type) {
 	case *wire.Command_Conversations:
 		out.Reply.Wire = &wire.Reply{Body: &wire.Reply_Conversations{Conversations: &wire.ConversationsReply{Conversations: l.all(rows)}}}
 	case *wire.Command_Conversation:
 		out.Reply = l.set(m.Conversation, rows, &out)
+	case *wire.Command_Send:
+		out.Reply = withAgenda(now, rows, &out, func(a *agenda) Reply { return a.schedule(in, m.Send) })
+	case *wire.Command_Scheduled:
+		out.Reply = withAgenda(now, rows, &out, func(a *agenda) Reply { return a.scheduled(m.Scheduled, in.Backend) })
 	default:
 		out.Reply = l.told(now, in, rows, &out)
 	}
@@ -73,7 +78,12 @@ func (k *Kept) conversation(room string) *wire.Conversation {
 // told takes what a room says: the user belongs to it, or does no longer. A room of two is answered whether the user has blocked the other.
 func (l *List) told(now time.Time, in *Input, rows core.Rows, out *Output) Reply {
 	w, ok := in.Told.GetWhat().(*Told_Member)
-	if !ok {
+	switch {
+	case in.Due:
+		return withAgenda(now, rows, out, (*agenda).send)
+	case in.Told.GetFailed() != nil:
+		return withAgenda(now, rows, out, func(a *agenda) Reply { return a.add(in.Told.GetFailed()) })
+	case !ok:
 		return refuse(core.BadRequest, "unknown command")
 	}
 	k, at := &Kept{}, keptRow(in.From)

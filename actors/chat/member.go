@@ -54,6 +54,7 @@ func (s *step) become(users []string, as Role, banned int64) (changes []*wire.Me
 		}
 		m.Role, m.BannedUntil, m.Asking = uint32(as), banned, false
 		s.count(user, m, was)
+		s.remark(user, m)
 		s.put(memberRow(user), m)
 		s.out.Narrowed = s.out.Narrowed || as < was || banned != 0
 		if was == NoRole || as == NoRole {
@@ -89,6 +90,18 @@ func (s *step) name(user string, m *Member) *wire.MemberChange {
 	s.named = append(s.named, m.Named)
 	m.Named = s.head.Offset + 1
 	return &wire.MemberChange{User: user, Role: m.role().word(), MutedUntil: s.ahead(m.MutedUntil)}
+}
+
+// number is what stands for a member in rows that outlast its erasure.
+func (s *step) number(user string) uint32 {
+	m := s.member(user)
+	if m.Number == 0 {
+		s.head.Numbers++
+		m.Number = s.head.Numbers
+		s.put(memberRow(user), m)
+		s.put(headRow(), &s.head)
+	}
+	return m.Number
 }
 
 // ahead is a time if it is yet to come, and else 0.

@@ -15,13 +15,16 @@ func (s *step) read(m *wire.Read) Reply {
 	}
 	if s.readTo(by, m.Offset) {
 		s.put(memberRow(s.in.User), by)
+		s.mark(0)
 		s.tellRead(by)
 	}
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_Read{Read: s.conversation(by, s.rows)}}}
+	return Reply{Wire: &wire.Reply{Body: &wire.Reply_Read{Read: s.conversation(s.in.User, by, s.rows)}}}
 }
 
 // tellRead tells all of the caller's devices how far it has read.
-func (s *step) tellRead(by *Member) { s.out.Read = s.conversation(by, s.rows) }
+func (s *step) tellRead(by *Member) {
+	s.tellCaller(&wire.Push{Conversations: []*wire.Conversation{s.conversation(s.in.User, by, s.rows)}})
+}
 
 // skipEvery is how many entries of one author lie between those that Entry.Skip leads to.
 const skipEvery = 512
@@ -99,14 +102,19 @@ func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
 	if !r.made() || r.settings.GetClosed() || !rows.Get(memberRow(user), by) || by.role() == NoRole {
 		return &wire.Conversation{Room: r.id, Gone: true}
 	}
-	return r.conversation(by, rows)
+	return r.conversation(user, by, rows)
 }
 
-func (r *Room) conversation(by *Member, rows core.Rows) *wire.Conversation {
+func (r *Room) conversation(user string, by *Member, rows core.Rows) *wire.Conversation {
 	c := &wire.Conversation{
 		Room: r.id, User: by.Other, Epoch: wire.EpochWord(r.Epoch()), Head: r.head.Offset, At: uint64(r.head.At),
 		Read: by.Read, Unread: r.head.Count - by.ReadCount - (by.Sent - by.ReadSent), Mentions: r.mentions(by),
-		Large: r.Large(),
+		Large: r.Large(), Ticks: r.ticks(user, rows),
+	}
+	if m := r.markOf(user, rows); m.GetRead() == by.Read { // else an ack has to show what was read
+		c.Acked = m.Delivered
+	} else if m == nil && by.Read == by.Since && c.Ticks != nil {
+		c.Acked = by.Since
 	}
 	if r.head.Last >= max(r.since(by), r.head.First) {
 		c.Last = r.lastMessage(rows)

@@ -104,3 +104,8 @@ func (s *step) floor() uint64 {
 	}
 	return s.since(s.member(s.in.User))
 }
+
+// notForAll reports that some who hear the room may not know what becomes of an entry.
+func (r *Room) notForAll(offset uint64) bool {
+	return r.sinceJoin() && (offset < r.head.Joined || r.settings.Enter == "everyone")
+}

@@ -59,7 +59,6 @@ func (w *world) conversation(user string) *wire.Conversation {
 	return Restore(w.id, w.rows, 1).Conversation(user, w.rows)
 }
 
-
 const (
 	hi     = `"send":{"body":"hi"}`
 	noRoom = "refused: there is no room"
@@ -200,7 +199,7 @@ func TestSendSaysWhatWasRead(t *testing.T) {
 	w := roomWith(t, "")
 	w.do("ann", hi)
 	w.do("ann", hi)
-	told := w.do("bob", `"send":{"body":1,"read":2}`).Read
+	told := w.do("bob", `"send":{"body":1,"read":2}`).After[0].Push.Conversations[0]
 	if told.GetUnread() != 1 || told.Read != 2 || !proto.Equal(told, w.conversation("bob")) {
 		t.Error(told, w.conversation("bob"))
 	}

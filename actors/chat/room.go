@@ -16,6 +16,9 @@ type Room struct {
 	settings *wire.RoomSettings
 	shown    *wire.RoomMessage  // the last message without its body; nil: not read yet. It is never changed
 	people   map[string]*Member // the rows of those who were asked for lately
+	marks    *Marks             // nil: not read yet
+	marksDue int64              // when what has changed of them is stored and told, Unix ms; 0: nothing has
+	marksAt  int64              // when that was done last
 	idle
 }
 
@@ -49,58 +52,68 @@ func (r *Room) Epoch() uint64 { return uint64(r.head.Made)<<16 | r.head.Generati
 
 // Step does what a command asks at time now. It never blocks, and equal inputs give equal outputs.
 func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
-	if r.last = now; len(r.people) > peopleKept {
+	if r.use(now, in); len(r.people) > peopleKept {
 		r.people = nil
 	}
 	s := step{Room: r, now: now.UnixMilli(), in: in, rows: rows, out: &out}
 	switch {
 	case in.Refused != nil:
 		s.refused(in.Refused)
-		return out
 	case in.Due:
 		s.due()
-		return out
 	case in.Told != nil:
 		out.Reply = s.told()
-		return out
-	}
-	switch m := in.Wire.GetMethod().(type) {
-	case *wire.Command_RoomCreate:
-		out.Reply = s.create(m.RoomCreate)
-	case *wire.Command_RoomGet:
-		out.Reply = s.get()
-	case *wire.Command_RoomJoin:
-		out.Reply = s.join()
-	case *wire.Command_RoomQuit:
-		out.Reply = s.quit()
-	case *wire.Command_RoomAdd:
-		out.Reply = s.addMembers(m.RoomAdd)
-	case *wire.Command_RoomRemove:
-		out.Reply = s.removeMembers(m.RoomRemove)
-	case *wire.Command_RoomMute:
-		out.Reply = s.mute(m.RoomMute)
-	case *wire.Command_RoomEnd:
-		out.Reply = s.end()
-	case *wire.Command_RoomMembers:
-		out.Reply = s.members(m.RoomMembers)
-	case *wire.Command_RoomSet:
-		out.Reply = s.set(m.RoomSet)
-	case *wire.Command_Send:
-		out.Reply = s.send(m.Send)
-	case *wire.Command_Edit:
-		out.Reply = s.edit(m.Edit)
-	case *wire.Command_Delete:
-		out.Reply = s.delete(m.Delete)
-	case *wire.Command_Cast:
-		out.Reply = s.cast(m.Cast)
-	case *wire.Command_History:
-		out.Reply = s.history(m.History)
-	case *wire.Command_Read:
-		out.Reply = s.read(m.Read)
 	default:
-		out.Reply = refuse(core.BadRequest, "unknown command")
+		out.Reply = s.command()
 	}
+	s.setAlarm()
 	return out
+}
+
+func (s *step) command() Reply {
+	switch m := s.in.Wire.GetMethod().(type) {
+	case *wire.Command_RoomCreate:
+		return s.create(m.RoomCreate)
+	case *wire.Command_RoomGet:
+		return s.get()
+	case *wire.Command_RoomJoin:
+		return s.join()
+	case *wire.Command_RoomQuit:
+		return s.quit()
+	case *wire.Command_RoomAdd:
+		return s.addMembers(m.RoomAdd)
+	case *wire.Command_RoomRemove:
+		return s.removeMembers(m.RoomRemove)
+	case *wire.Command_RoomMute:
+		return s.mute(m.RoomMute)
+	case *wire.Command_RoomEnd:
+		return s.end()
+	case *wire.Command_RoomMembers:
+		return s.members(m.RoomMembers)
+	case *wire.Command_RoomSet:
+		return s.set(m.RoomSet)
+	case *wire.Command_Send:
+		return s.send(m.Send)
+	case *wire.Command_Edit:
+		return s.edit(m.Edit)
+	case *wire.Command_Delete:
+		return s.delete(m.Delete)
+	case *wire.Command_Cast:
+		return s.cast(m.Cast)
+	case *wire.Command_History:
+		return s.history(m.History)
+	case *wire.Command_Read:
+		return s.read(m.Read)
+	case *wire.Command_React:
+		return s.react(m.React)
+	case *wire.Command_Append:
+		return s.grow(m.Append)
+	case *wire.Command_Ack:
+		return s.ack(m.Ack)
+	case *wire.Command_Receipts:
+		return s.receipts(m.Receipts)
+	}
+	return refuse(core.BadRequest, "unknown command")
 }
 
 // RestoreRoom is Restore for those who know only an Actor.
@@ -127,6 +140,16 @@ func (s *step) put(at core.Row, v proto.Message) {
 	if e, ok := v.(*Entry); ok && at.Offset == s.head.Last {
 		s.show(e.Said)
 	}
+}
+
+// dropRange removes the rows from one to another, both included.
+func (s *step) dropRange(from, through core.Row) {
+	s.out.Puts = append(s.out.Puts, core.Put{Row: from, Through: through})
+}
+
+// tellCaller tells all of the caller's devices something, after what the step has said.
+func (s *step) tellCaller(p *wire.Push) {
+	s.out.After = append(s.out.After, Personal{[]string{s.in.User}, p})
 }
 
 // add appends an entry of somebody to the log, and writes the head. What is stored is what members are told.

@@ -15,6 +15,9 @@ const (
 	OfDocument = 'd'
 	OfMember   = 'm' // by user
 	OfEntry    = 'E' // by offset
+	OfKeys     = 'r' // reactions, by offset and number of the member
+	OfTail     = 'T' // by offset
+	OfMarks    = 'v'
 	OfSent     = 'k' // by sender and client id; stands elsewhere, as it goes with its hour
 )
 

@@ -13,8 +13,16 @@ import (
 // ID is a client id, a UUIDv7 or ULID: both begin with a time.
 type ID = [16]byte
 
-// idTime is when an id was made, Unix ms.
-func idTime(id ID) int64 { return int64(binary.BigEndian.Uint64(id[:8]) >> 16) }
+// idExpired reports that nobody can know whether an id has come before.
+func idExpired(id ID, now int64) bool {
+	made := int64(binary.BigEndian.Uint64(id[:8]) >> 16)
+	return made < now-idAge.Milliseconds() || made > now+idAhead.Milliseconds()
+}
+
+func expired() Reply {
+	return refuse(core.IDExpired, "the client id is older than 24h, or too far ahead")
+}
+func reused() Reply { return refuse(core.IDReused, "the client id came with another body") }
 
 // send writes a message. The same client id is the same message.
 func (s *step) send(m *wire.Send) Reply {
@@ -28,6 +36,11 @@ func (s *step) send(m *wire.Send) Reply {
 	if r, again := s.again(m.ClientId); again {
 		return r
 	}
+	return s.post(m, by)
+}
+
+// post writes a message that is new.
+func (s *step) post(m *wire.Send, by *Member) Reply {
 	if refused := s.maySend(m, by); refused.Code != core.OK {
 		return refused
 	}
@@ -42,8 +55,11 @@ func (s *step) send(m *wire.Send) Reply {
 	}
 	mentions := s.mentioned(m.Mentions)
 	r := s.write(&wire.RoomMessage{
-		ClientId: m.ClientId, Body: m.Body, ReplyTo: m.ReplyTo, Mentions: mentions, Preview: m.Preview,
+		ClientId: m.ClientId, Body: m.Body, ReplyTo: m.ReplyTo, Mentions: mentions, Preview: m.Preview, Open: m.Open,
 	}, by, blocked)
+	if m.Open {
+		s.head.Growing = append(s.head.Growing, &Growing{Offset: s.head.Offset, Ends: s.now + silence})
+	}
 	if !blocked {
 		s.noteMentions(mentions, by)
 	}
@@ -72,15 +88,15 @@ func (s *step) again(clientID string) (Reply, bool) {
 	sent := &Sent{}
 	newest := s.member(s.in.User).Newest
 	known := (newest == nil || bytes.Compare(s.in.ID[:], newest) <= 0) && s.rows.Get(sentRow(s.in.User, s.in.ID), sent)
-	switch made := idTime(s.in.ID); {
+	switch {
 	case known && sent.At < s.head.Made:
 		return refuse(core.IDExpired, "the client id is of a room that has ended"), true
 	case known && sent.Digest != s.in.Digest:
-		return refuse(core.IDReused, "the client id came with another body"), true
+		return reused(), true
 	case sent.Offset != 0:
 		return s.sent(clientID, sent), true
-	case made < s.now-idAge.Milliseconds() || made > s.now+idAhead.Milliseconds():
-		return refuse(core.IDExpired, "the client id is older than 24h, or too far ahead"), true
+	case idExpired(s.in.ID, s.now):
+		return expired(), true
 	}
 	return Reply{}, false
 }
@@ -102,15 +118,13 @@ func (s *step) write(m *wire.RoomMessage, by *Member, hidden bool) Reply {
 	s.sign(by)
 	if hidden {
 		s.hide(m, by)
-	} else {
-		s.add(m, by)
+	} else if e := s.add(m, by); m.ReplyTo != 0 {
+		s.thread(e)
 	}
 	sent := &Sent{Offset: s.head.Offset, At: s.now, Digest: s.in.Digest}
-	if bytes.Compare(s.in.ID[:], by.Newest) > 0 {
-		by.Newest = slices.Clone(s.in.ID[:])
-	}
-	if m.ClientId != "" {
+	if s.in.ID != (ID{}) {
 		s.put(sentRow(s.in.User, s.in.ID), sent)
+		by.Newest = []byte(max(string(by.Newest), string(s.in.ID[:])))
 	}
 	return s.sent(m.ClientId, sent)
 }
@@ -119,6 +133,9 @@ func (s *step) write(m *wire.RoomMessage, by *Member, hidden bool) Reply {
 func (s *step) maySend(m *wire.Send, by *Member) Reply {
 	if refused := s.mayWrite(by); refused.Code != core.OK {
 		return refused
+	}
+	if m.Open && len(s.head.Growing) >= maxGrowing {
+		return refuse(core.Limit, "at most %d messages of a room grow at a time", maxGrowing)
 	}
 	if m.ReplyTo > s.head.Offset {
 		return s.noMessage("send.reply_to")
@@ -137,7 +154,7 @@ func (s *step) maySend(m *wire.Send, by *Member) Reply {
 // sent answers with the entry that says what was asked for.
 func (s *step) sent(clientID string, as *Sent) Reply {
 	m := &wire.SendReply{ClientId: clientID, Epoch: wire.EpochWord(s.Epoch()), Offset: as.Offset, At: uint64(as.At)}
-	switch s.in.Wire.Method.(type) {
+	switch s.in.Wire.GetMethod().(type) {
 	case *wire.Command_Edit:
 		return Reply{Wire: &wire.Reply{Body: &wire.Reply_Edit{Edit: m}}}
 	case *wire.Command_Delete:

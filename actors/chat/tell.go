@@ -6,6 +6,9 @@ import (
 
 // told takes what a user's list of conversations says to the room.
 func (s *step) told() Reply {
+	if l := s.in.Told.GetDue(); l != nil {
+		return s.sendLater(l)
+	}
 	if !s.made() {
 		return Reply{}
 	}

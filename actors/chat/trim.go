@@ -22,7 +22,9 @@ const (
 )
 
 // size is what an entry counts in keep_bytes.
-func (e *Entry) size() uint64 { return uint64(100 + len(e.Said.Body) + len(e.Said.Preview)) }
+func (e *Entry) size() uint64 {
+	return uint64(100 + len(e.Said.Body) + len(e.Said.Preview) + len(e.Said.Text))
+}
 
 func (s *step) keepMs() int64 {
 	return int64(cmp.Or(s.settings.GetKeepMs(), uint64(keepFor.Milliseconds())))
@@ -47,6 +49,7 @@ func (s *step) trim(n uint64) (next int64) {
 			return false
 		}
 		s.put(at, nil)
+		s.dropReactions(e)
 		h.First, h.Trimmed, h.Bytes = at.Offset+1, e.Said.Count, h.Bytes-min(h.Bytes, e.size())
 		return true
 	})
@@ -62,26 +65,4 @@ func (s *step) trimBeside() {
 	if next := s.trim(trimBeside); late && s.head.Telling == "" {
 		s.wakeAt(max(next, s.now+time.Minute.Milliseconds()))
 	}
-}
-
-// due drops what has ended.
-func (s *step) due() {
-	switch {
-	case s.head.Due == 0 || s.now < s.head.Due:
-		return // that was put off
-	case s.head.Ended != 0:
-		s.letGo()
-		return
-	}
-	s.wakeAt(s.trim(trimAtOnce))
-	s.tellAll()
-	s.put(headRow(), &s.head)
-}
-
-// wakeAt asks for Input.Due at a time that is yet to come; 0: there is nothing to wait for.
-func (s *step) wakeAt(at int64) {
-	if s.out.NotDue == 0 {
-		s.out.NotDue = s.head.Due
-	}
-	s.head.Due, s.out.Due = at, at
 }

@@ -14,7 +14,7 @@ type Row struct {
 type Put struct {
 	Row
 	Value   proto.Message
-	Through uint64 // without a value: all numbered rows from this one to there go
+	Through Row // without a value: all rows from this one to there go
 }
 
 // Rows are the rows of one actor. For a core they are a part of its input: equal rows give equal outputs.

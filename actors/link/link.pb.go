@@ -1692,6 +1692,7 @@ type Act struct {
 	Unwilling     []string   `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"` // with room: whom command must not make members, as their shards have said, …
 	Friends       []string   `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`     // … and who has approved user as a contact
 	Pages         uint32     `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`        // with room: the answer is one of so many pages in a frame
+	Viewers       *Viewers   `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`     // with room: who may see the receipts of user; absent: not known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1966,6 +1967,13 @@ func (x *Act) GetPages() uint32 {
 		return x.Pages
 	}
 	return 0
+}
+
+func (x *Act) GetViewers() *Viewers {
+	if x != nil {
+		return x.Viewers
+	}
+	return nil
 }
 
 type isAct_What interface {
@@ -6285,6 +6293,7 @@ type RoomSaid struct {
 	Joined        string                 `protobuf:"bytes,5,opt,name=joined,proto3" json:"joined,omitempty"`      // a room that the user belongs to now
 	Large         bool                   `protobuf:"varint,6,opt,name=large,proto3" json:"large,omitempty"`       // those who only follow the room are told how it stands now and then instead
 	Withheld      bool                   `protobuf:"varint,7,opt,name=withheld,proto3" json:"withheld,omitempty"` // there is an entry that not all may see: everybody has to read the log
+	Users         []string               `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`        // with user: and for these
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6366,6 +6375,13 @@ func (x *RoomSaid) GetWithheld() bool {
 		return x.Withheld
 	}
 	return false
+}
+
+func (x *RoomSaid) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
 }
 
 // Follow asks to be told what is said in rooms that last, on behalf of a member. An edge asks for each user that it has.
@@ -6618,6 +6634,7 @@ type Ask struct {
 	//	*Ask_Sights
 	//	*Ask_Naming
 	//	*Ask_Consent
+	//	*Ask_Viewers
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6780,6 +6797,15 @@ func (x *Ask) GetConsent() *Consent {
 	return nil
 }
 
+func (x *Ask) GetViewers() string {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Viewers); ok {
+			return x.Viewers
+		}
+	}
+	return ""
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -6828,6 +6854,10 @@ type Ask_Consent struct {
 	Consent *Consent `protobuf:"bytes,20,opt,name=consent,proto3,oneof"`
 }
 
+type Ask_Viewers struct {
+	Viewers string `protobuf:"bytes,21,opt,name=viewers,proto3,oneof"` // of this user's receipts
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -6850,6 +6880,69 @@ func (*Ask_Naming) isAsk_What() {}
 
 func (*Ask_Consent) isAsk_What() {}
 
+func (*Ask_Viewers) isAsk_What() {}
+
+// Viewers are who may see something of a user.
+type Viewers struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Everyone      bool                   `protobuf:"varint,1,opt,name=everyone,proto3" json:"everyone,omitempty"`   // else nobody, …
+	But           []string               `protobuf:"bytes,2,rep,name=but,proto3" json:"but,omitempty"`              // … but for these, sorted
+	Invisible     bool                   `protobuf:"varint,3,opt,name=invisible,proto3" json:"invisible,omitempty"` // nothing new is shown for now
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Viewers) Reset() {
+	*x = Viewers{}
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Viewers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Viewers) ProtoMessage() {}
+
+func (x *Viewers) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
+func (*Viewers) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *Viewers) GetEveryone() bool {
+	if x != nil {
+		return x.Everyone
+	}
+	return false
+}
+
+func (x *Viewers) GetBut() []string {
+	if x != nil {
+		return x.But
+	}
+	return nil
+}
+
+func (x *Viewers) GetInvisible() bool {
+	if x != nil {
+		return x.Invisible
+	}
+	return false
+}
+
 // Consent asks which users do not want somebody to make them members of a room, or have too many conversations.
 type Consent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6862,7 +6955,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6874,7 +6967,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6887,7 +6980,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Consent) GetBy() string {
@@ -6922,7 +7015,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6934,7 +7027,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6947,7 +7040,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Naming) GetUser() string {
@@ -6976,7 +7069,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6988,7 +7081,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7001,7 +7094,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -7036,7 +7129,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7048,7 +7141,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7061,7 +7154,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -7096,7 +7189,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7108,7 +7201,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7121,7 +7214,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -7156,7 +7249,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7168,7 +7261,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7181,7 +7274,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -7214,7 +7307,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7226,7 +7319,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7239,7 +7332,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -7302,7 +7395,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7314,7 +7407,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7327,7 +7420,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -7361,7 +7454,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7373,7 +7466,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7386,7 +7479,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Explain) GetUser() string {
@@ -7421,13 +7514,14 @@ type Answer struct {
 	After         string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`            // naming, with more: those up to here are done
 	Unwilling     []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
 	Friends       []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
+	Viewers       *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7439,7 +7533,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7452,7 +7546,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -7563,6 +7657,13 @@ func (x *Answer) GetUnwilling() []string {
 func (x *Answer) GetFriends() []string {
 	if x != nil {
 		return x.Friends
+	}
+	return nil
+}
+
+func (x *Answer) GetViewers() *Viewers {
+	if x != nil {
+		return x.Viewers
 	}
 	return nil
 }
@@ -7694,7 +7795,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xcb\a\n" +
+	"\t_inactive\"\xfb\a\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -7726,7 +7827,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\bmessages\x18\x1e \x01(\bR\bmessages\x12\x1c\n" +
 	"\tunwilling\x18\x1f \x03(\tR\tunwilling\x12\x18\n" +
 	"\afriends\x18  \x03(\tR\afriends\x12\x14\n" +
-	"\x05pages\x18! \x01(\rR\x05pagesB\x06\n" +
+	"\x05pages\x18! \x01(\rR\x05pages\x12.\n" +
+	"\aviewers\x18\" \x01(\v2\x14.muster.link.ViewersR\aviewersB\x06\n" +
 	"\x04what\"\xa2\x02\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
@@ -8091,7 +8193,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06update\x18\x05 \x03(\v2\x15.muster.link.OccupantR\x06update\x12+\n" +
 	"\x05leave\x18\x06 \x03(\v2\x15.muster.link.OccupantR\x05leave\x12\x14\n" +
 	"\x05count\x18\a \x01(\rR\x05count\x12\x10\n" +
-	"\x03all\x18\b \x01(\bR\x03all\"\xa2\x01\n" +
+	"\x03all\x18\b \x01(\bR\x03all\"\xb8\x01\n" +
 	"\bRoomSaid\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x12\n" +
@@ -8099,7 +8201,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04user\x18\x04 \x01(\tR\x04user\x12\x16\n" +
 	"\x06joined\x18\x05 \x01(\tR\x06joined\x12\x14\n" +
 	"\x05large\x18\x06 \x01(\bR\x05large\x12\x1a\n" +
-	"\bwithheld\x18\a \x01(\bR\bwithheld\"l\n" +
+	"\bwithheld\x18\a \x01(\bR\bwithheld\x12\x14\n" +
+	"\x05users\x18\b \x03(\tR\x05users\"l\n" +
 	"\x06Follow\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -8117,7 +8220,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x1a\n" +
 	"\badmitted\x18\x03 \x03(\tR\badmitted\x12\x1a\n" +
-	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\xb8\x04\n" +
+	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\xd4\x04\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -8133,8 +8236,13 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aletters\x18\x11 \x01(\v2\x18.muster.link.LettersPageH\x00R\aletters\x12-\n" +
 	"\x06sights\x18\x12 \x01(\v2\x13.muster.link.SightsH\x00R\x06sights\x12-\n" +
 	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06naming\x120\n" +
-	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsentB\x06\n" +
-	"\x04what\"I\n" +
+	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsent\x12\x1a\n" +
+	"\aviewers\x18\x15 \x01(\tH\x00R\aviewersB\x06\n" +
+	"\x04what\"U\n" +
+	"\aViewers\x12\x1a\n" +
+	"\beveryone\x18\x01 \x01(\bR\beveryone\x12\x10\n" +
+	"\x03but\x18\x02 \x03(\tR\x03but\x12\x1c\n" +
+	"\tinvisible\x18\x03 \x01(\bR\tinvisible\"I\n" +
 	"\aConsent\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x18\n" +
@@ -8175,7 +8283,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xb0\x04\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xe0\x04\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -8195,7 +8303,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06sights\x18\r \x03(\rR\x06sights\x12\x14\n" +
 	"\x05after\x18\x0e \x01(\tR\x05after\x12\x1c\n" +
 	"\tunwilling\x18\x0f \x03(\tR\tunwilling\x12\x18\n" +
-	"\afriends\x18\x10 \x03(\tR\afriends\x1a9\n" +
+	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
+	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xa5\x02\n" +
@@ -8250,7 +8359,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 75)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 76)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),               // 0: muster.link.Code
 	(Cause)(0),              // 1: muster.link.Cause
@@ -8318,17 +8427,18 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Following)(nil),       // 63: muster.link.Following
 	(*Admission)(nil),       // 64: muster.link.Admission
 	(*Ask)(nil),             // 65: muster.link.Ask
-	(*Consent)(nil),         // 66: muster.link.Consent
-	(*Naming)(nil),          // 67: muster.link.Naming
-	(*Sights)(nil),          // 68: muster.link.Sights
-	(*ContactsPage)(nil),    // 69: muster.link.ContactsPage
-	(*EventsPage)(nil),      // 70: muster.link.EventsPage
-	(*LettersPage)(nil),     // 71: muster.link.LettersPage
-	(*Event)(nil),           // 72: muster.link.Event
-	(*OnlinePage)(nil),      // 73: muster.link.OnlinePage
-	(*Explain)(nil),         // 74: muster.link.Explain
-	(*Answer)(nil),          // 75: muster.link.Answer
-	nil,                     // 76: muster.link.Answer.CountsEntry
+	(*Viewers)(nil),         // 66: muster.link.Viewers
+	(*Consent)(nil),         // 67: muster.link.Consent
+	(*Naming)(nil),          // 68: muster.link.Naming
+	(*Sights)(nil),          // 69: muster.link.Sights
+	(*ContactsPage)(nil),    // 70: muster.link.ContactsPage
+	(*EventsPage)(nil),      // 71: muster.link.EventsPage
+	(*LettersPage)(nil),     // 72: muster.link.LettersPage
+	(*Event)(nil),           // 73: muster.link.Event
+	(*OnlinePage)(nil),      // 74: muster.link.OnlinePage
+	(*Explain)(nil),         // 75: muster.link.Explain
+	(*Answer)(nil),          // 76: muster.link.Answer
+	nil,                     // 77: muster.link.Answer.CountsEntry
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	5,   // 0: muster.link.Up.attach:type_name -> muster.link.Attach
@@ -8357,7 +8467,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	54,  // 23: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	59,  // 24: muster.link.Down.room:type_name -> muster.link.RoomReply
 	60,  // 25: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	75,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
+	76,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
 	22,  // 27: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	16,  // 28: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	47,  // 29: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -8381,66 +8491,68 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	19,  // 47: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	20,  // 48: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	14,  // 49: muster.link.Act.import:type_name -> muster.link.Import
-	0,   // 50: muster.link.Acted.code:type_name -> muster.link.Code
-	18,  // 51: muster.link.Acted.published:type_name -> muster.link.Published
-	15,  // 52: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	15,  // 53: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	15,  // 54: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	24,  // 55: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	23,  // 56: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	19,  // 57: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	17,  // 58: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 59: muster.link.TransferDone.code:type_name -> muster.link.Code
-	28,  // 60: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	30,  // 61: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	29,  // 62: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	5,   // 63: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 64: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	55,  // 65: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	32,  // 66: muster.link.Audience.rules:type_name -> muster.link.Rule
-	33,  // 67: muster.link.Audience.grants:type_name -> muster.link.Grant
-	40,  // 68: muster.link.View.devices:type_name -> muster.link.Device
-	41,  // 69: muster.link.Row.view:type_name -> muster.link.View
-	42,  // 70: muster.link.Views.rows:type_name -> muster.link.Row
-	41,  // 71: muster.link.Change.views:type_name -> muster.link.View
-	41,  // 72: muster.link.Remask.views:type_name -> muster.link.View
-	41,  // 73: muster.link.SelfView.view:type_name -> muster.link.View
-	31,  // 74: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	34,  // 75: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	5,   // 76: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	52,  // 77: muster.link.Announce.watched:type_name -> muster.link.Watched
-	53,  // 78: muster.link.Announce.seen:type_name -> muster.link.Seen
-	55,  // 79: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	62,  // 80: muster.link.Announce.follows:type_name -> muster.link.Follow
-	57,  // 81: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 82: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	58,  // 83: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	56,  // 84: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	58,  // 85: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 86: muster.link.RoomReply.code:type_name -> muster.link.Code
-	58,  // 87: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	58,  // 88: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	58,  // 89: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	58,  // 90: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	0,   // 91: muster.link.Following.code:type_name -> muster.link.Code
-	73,  // 92: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	74,  // 93: muster.link.Ask.explain:type_name -> muster.link.Explain
-	69,  // 94: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	70,  // 95: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	71,  // 96: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	68,  // 97: muster.link.Ask.sights:type_name -> muster.link.Sights
-	67,  // 98: muster.link.Ask.naming:type_name -> muster.link.Naming
-	66,  // 99: muster.link.Ask.consent:type_name -> muster.link.Consent
-	0,   // 100: muster.link.Answer.code:type_name -> muster.link.Code
-	42,  // 101: muster.link.Answer.rows:type_name -> muster.link.Row
-	76,  // 102: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	15,  // 103: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	72,  // 104: muster.link.Answer.events:type_name -> muster.link.Event
-	105, // [105:105] is the sub-list for method output_type
-	105, // [105:105] is the sub-list for method input_type
-	105, // [105:105] is the sub-list for extension type_name
-	105, // [105:105] is the sub-list for extension extendee
-	0,   // [0:105] is the sub-list for field type_name
+	66,  // 50: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	0,   // 51: muster.link.Acted.code:type_name -> muster.link.Code
+	18,  // 52: muster.link.Acted.published:type_name -> muster.link.Published
+	15,  // 53: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	15,  // 54: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	15,  // 55: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	24,  // 56: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	23,  // 57: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	19,  // 58: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	17,  // 59: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 60: muster.link.TransferDone.code:type_name -> muster.link.Code
+	28,  // 61: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	30,  // 62: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	29,  // 63: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	5,   // 64: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 65: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	55,  // 66: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	32,  // 67: muster.link.Audience.rules:type_name -> muster.link.Rule
+	33,  // 68: muster.link.Audience.grants:type_name -> muster.link.Grant
+	40,  // 69: muster.link.View.devices:type_name -> muster.link.Device
+	41,  // 70: muster.link.Row.view:type_name -> muster.link.View
+	42,  // 71: muster.link.Views.rows:type_name -> muster.link.Row
+	41,  // 72: muster.link.Change.views:type_name -> muster.link.View
+	41,  // 73: muster.link.Remask.views:type_name -> muster.link.View
+	41,  // 74: muster.link.SelfView.view:type_name -> muster.link.View
+	31,  // 75: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	34,  // 76: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	5,   // 77: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	52,  // 78: muster.link.Announce.watched:type_name -> muster.link.Watched
+	53,  // 79: muster.link.Announce.seen:type_name -> muster.link.Seen
+	55,  // 80: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	62,  // 81: muster.link.Announce.follows:type_name -> muster.link.Follow
+	57,  // 82: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 83: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	58,  // 84: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	56,  // 85: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	58,  // 86: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 87: muster.link.RoomReply.code:type_name -> muster.link.Code
+	58,  // 88: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	58,  // 89: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	58,  // 90: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	58,  // 91: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	0,   // 92: muster.link.Following.code:type_name -> muster.link.Code
+	74,  // 93: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	75,  // 94: muster.link.Ask.explain:type_name -> muster.link.Explain
+	70,  // 95: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	71,  // 96: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	72,  // 97: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	69,  // 98: muster.link.Ask.sights:type_name -> muster.link.Sights
+	68,  // 99: muster.link.Ask.naming:type_name -> muster.link.Naming
+	67,  // 100: muster.link.Ask.consent:type_name -> muster.link.Consent
+	0,   // 101: muster.link.Answer.code:type_name -> muster.link.Code
+	42,  // 102: muster.link.Answer.rows:type_name -> muster.link.Row
+	77,  // 103: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	15,  // 104: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	73,  // 105: muster.link.Answer.events:type_name -> muster.link.Event
+	66,  // 106: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	107, // [107:107] is the sub-list for method output_type
+	107, // [107:107] is the sub-list for method input_type
+	107, // [107:107] is the sub-list for extension type_name
+	107, // [107:107] is the sub-list for extension extendee
+	0,   // [0:107] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -8530,6 +8642,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Sights)(nil),
 		(*Ask_Naming)(nil),
 		(*Ask_Consent)(nil),
+		(*Ask_Viewers)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -8537,7 +8650,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   75,
+			NumMessages:   76,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

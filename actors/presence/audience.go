@@ -191,6 +191,26 @@ func (u *User) LetsAdd(by string) (lets, byContact bool) {
 	return lets && rel&(RelationBlocked|RelationBlockedBy) == 0, a.add.Rule == Contacts || a.add.Rule == ContactsExcept
 }
 
+// Viewers says who may see a field: everyone or nobody, but for some.
+func (u *User) Viewers(field Mask) (everyone bool, but []string, invisible bool) {
+	a := u.audience()
+	rule := &a.rules[bits.TrailingZeros8(uint8(field))]
+	named := slices.Clone(rule.Users)
+	for _, r := range a.relations {
+		if rule.Rule != Everyone || r.bits&(RelationBlocked|RelationBlockedBy) != 0 {
+			named = append(named, r.other)
+		}
+	}
+	for _, g := range a.grants {
+		named = append(named, g.To)
+	}
+	if everyone = rule.Rule == Everyone; a.graph != nil && !everyone {
+		named = append(named, a.graph.contacts...)
+	}
+	asAll := func(user string) bool { return a.Mask(Watcher{User: user}, 0)&field != 0 == everyone }
+	return everyone, union(nil, slices.DeleteFunc(named, asAll)), u.hiddenView() != nil
+}
+
 // Friends are those who have approved the user as a contact; where the application keeps contacts, the user's.
 func (u *User) Friends() (friends []string) {
 	a := u.audience()

@@ -51,8 +51,8 @@ func ParseOwn(a core.Actor, key []byte) core.Row {
 func Puts(w []Write, a core.Actor, puts []core.Put) []Write {
 	for _, p := range puts {
 		switch key := OwnKey(a, p.Row); {
-		case p.Through != 0:
-			w = append(w, OwnRange(a, p.Row, core.Row{Kind: p.Kind, Offset: p.Through}).Delete())
+		case p.Through.Kind != 0:
+			w = append(w, OwnRange(a, p.Row, p.Through).Delete())
 		case p.Value == nil:
 			w = append(w, del(key))
 		default:

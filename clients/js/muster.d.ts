@@ -32,6 +32,7 @@ export type { Connection };
 export type { Contact, Presence, PresenceChange };
 export type { wire };
 export type { RoomEvent, RoomOptions };
+export type { Ticks };
 /** An error of the server (`code` > 0, see docs/errors.md) or of the client (`code` 0). */
 declare class MusterError extends Error {
     name: string;
@@ -150,6 +151,14 @@ declare class Muster extends Target<MusterEvents> {
     edit({ room, offset }: Pick<Message, "room" | "offset">, body: unknown, how?: Pick<wire.Edit, "preview">): Promise<wire.SendReply>;
     /** Takes back what a message says. Its author can, and who moderates the room. */
     delete({ room, offset }: Pick<Message, "room" | "offset">): Promise<wire.SendReply>;
+    /** Sends a message whose `text` grows by each piece, such as the answer of a model. Resolves when it has ended. */
+    stream(to: string | {
+        user: string;
+    }, body: unknown, pieces: AsyncIterable<string> | Iterable<string>, how?: SendOptions): Promise<wire.SendReply>;
+    /** Puts a reaction of this user on a message, such as an emoji, or takes it away. */
+    react({ room, offset }: Pick<Message, "room" | "offset">, key: string, on?: boolean): Promise<wire.Reacted>;
+    /** How far the others are in a room that is entered or in the list; undefined if it has no receipts. */
+    ticks(room: string): Ticks | undefined;
     /** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
     cast(to: string | {
         user: string;
@@ -335,7 +344,7 @@ declare class View {
     lose(now: number): void;
 }
 /** A room that lasts and that the user belongs to, as it stands on all the user's devices. */
-interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large"> & wire.ConversationSettings>> {
+interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked"> & wire.ConversationSettings>> {
     /** The other user, if the room is one that two have for themselves. */
     readonly user?: string | undefined;
     /** The last message, without its body: `preview` is what lists show. */
@@ -370,6 +379,10 @@ interface MusterEvents {
     conversations: readonly Conversation[];
     /** What somebody else shows in a room that was entered: see {@link Muster#cast}. */
     cast: wire.CastPush;
+    /** The others have got more of a room, or read more. */
+    ticks: Ticks & {
+        room: string;
+    };
     /** A relation changed, by either side or on another device. */
     contact: Contact;
     /** The answer to a ping of ours. */
@@ -533,6 +546,10 @@ export interface Command {
     delete?: Delete;
     cast?: Cast;
     histories?: Histories;
+    react?: React;
+    receipts?: Receipts;
+    append?: Append;
+    scheduled?: Scheduled;
     "room.mute"?: RoomMute;
 }
 /** Reply is one server frame: the answer to a command, a push, or, when empty, the server's ping. */
@@ -581,6 +598,10 @@ export interface Reply {
     delete?: SendReply;
     cast?: Empty;
     histories?: HistoriesReply;
+    react?: Reacted;
+    receipts?: ReceiptsReply;
+    append?: AppendReply;
+    scheduled?: ScheduledReply;
     "room.mute"?: Empty;
 }
 export type Empty = Record<string, never>;
@@ -870,9 +891,9 @@ export interface RoomGet {
 export interface RoomState {
     room: string;
     /** Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater. */
-    epoch: string;
+    epoch?: string;
     /** The last offset of its log. */
-    head: number;
+    head?: number;
     /** How many messages there have been up to head. It never falls. */
     count?: number;
     /** How many belong to it. */
@@ -961,9 +982,9 @@ export interface RoomRemove {
 }
 /** RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it. */
 export interface RoomMute {
-    room?: string;
+    room: string;
     /** At most 1,000. */
-    users?: string[];
+    users: string[];
     /** When they may write again; absent: now. */
     until?: number;
 }
@@ -1017,15 +1038,19 @@ export interface Send {
     preview?: string;
     /** The last entry that was shown when this was written: as by read. */
     read?: number;
+    /** It has a text beside its body, which grows by append. A room has at most 32 such at a time. */
+    open?: boolean;
+    /** When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled. */
+    due?: number;
 }
 /** SendReply is the answer to send, edit and delete: the entry of the log that says so. */
 export interface SendReply {
     /** As given. */
     client_id?: string;
     /** Of the room's log. */
-    epoch: string;
-    /** Where in the log it stands. */
-    offset: number;
+    epoch?: string;
+    /** Where in the log it stands; absent for one that is due later. */
+    offset?: number;
     /** When it was stored. */
     at: number;
 }
@@ -1050,6 +1075,106 @@ export interface Delete {
     offset: number;
     /** Instead of room: see send. */
     user?: string;
+}
+/** React puts a reaction of this user on a message, or takes it away. A member has one for each key. */
+export interface React {
+    room?: string;
+    /** The message. */
+    offset: number;
+    /** Such as an emoji; 1 to 32 bytes. A message has at most 50 different ones. */
+    key: string;
+    /** Take it away. */
+    end?: boolean;
+    /** Instead of room: see send. */
+    user?: string;
+}
+/** Reacted is all reactions that a message has. */
+export interface Reacted {
+    /** Absent inside an entry. */
+    room?: string;
+    /** The message. */
+    offset: number;
+    reactions?: Reaction[];
+}
+/** Reaction is how many members have put one key on a message. */
+export interface Reaction {
+    key: string;
+    count: number;
+    /** This user is one of them. The push messages is the same for all and never says so: keep what you know. */
+    mine?: boolean;
+}
+/** Receipts lists who has got a message, and who has read it, as far as they let this user know. */
+export interface Receipts {
+    room?: string;
+    /** The message. */
+    offset: number;
+    /** Instead of room: see send. */
+    user?: string;
+}
+export interface ReceiptsReply {
+    /** Those who have got it and not read it. */
+    delivered?: string[];
+    read?: string[];
+}
+/** Ticks say how far all other members are who let this user know, in a room of up to 100. They only rise in an epoch. */
+export interface Ticks {
+    room?: string;
+    /** A device of each has got all up to here. */
+    delivered?: number;
+    /** Each has read all up to here. */
+    read?: number;
+}
+/** Append adds a piece to the text of a message that was sent with open. Its author can, and the application. */
+export interface Append {
+    room?: string;
+    /** The message. */
+    offset: number;
+    /** How many bytes of UTF-8 stand before the piece. What is there already is skipped, so a piece may be sent again; one that would leave a gap is refused with CONFLICT. */
+    at?: number;
+    /** The whole text has at most 64 KiB. */
+    text?: string;
+    /** It is the last piece. Else the message ends 60 s after the last one. */
+    end?: boolean;
+    /** Instead of room: see send. */
+    user?: string;
+}
+export interface AppendReply {
+    /** How many bytes are stored for good: the at of the next piece. */
+    length?: number;
+}
+/** AppendPush is a piece of a message that grows. After a gap, history has the text so far. */
+export interface AppendPush {
+    room: string;
+    /** The message. */
+    offset: number;
+    /** How many bytes of UTF-8 stand before it. */
+    at?: number;
+    text: string;
+}
+/** Scheduled lists what this user has sent with due and has not appeared. With client_id it changes one first. */
+export interface Scheduled {
+    /** Only those for this room; needed with client_id. */
+    room?: string;
+    /** As given with send. */
+    client_id?: string;
+    /** It is not to appear. */
+    cancel?: boolean;
+    /** Another time. One that has failed is tried again then. */
+    due?: number;
+    /** Another body, … */
+    body?: unknown;
+    /** … and its preview. */
+    preview?: string;
+}
+export interface ScheduledReply {
+    /** The earliest first. */
+    messages?: ScheduledMessage[];
+}
+/** ScheduledMessage is a message for later. */
+export interface ScheduledMessage {
+    send: Send;
+    /** Why the room has refused it when it was due. */
+    failed?: string;
 }
 /** Cast shows something to those who are in a room that lasts, at most once: a cursor, the state of a game. It is not stored, and goes first when somebody does not keep up. */
 export interface Cast {
@@ -1086,20 +1211,22 @@ export interface History {
     limit?: number;
     /** Instead of room: see send. */
     user?: string;
+    /** Only the replies to this message, the latest first in pages: before is the from of the last page. */
+    reply_to?: number;
 }
 /** Histories is history for up to 50 rooms at once: what came after an offset in each. */
 export interface Histories {
-    rooms?: RoomOffset[];
+    rooms: RoomOffset[];
     /** For each; at most 100, if absent 50. */
     limit?: number;
 }
 export interface HistoriesReply {
     /** One for each room, in their order. */
-    pages?: HistoryReply[];
+    pages: HistoryReply[];
 }
 /** RoomOffset is a place in the log of a room. */
 export interface RoomOffset {
-    room?: string;
+    room: string;
     /** The last entry that is known. */
     after?: number;
 }
@@ -1148,6 +1275,10 @@ export interface Conversation {
     user?: string;
     /** It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every 5 s while something is said, and at once when their user is mentioned by name. */
     large?: boolean;
+    /** Present if the room has receipts. */
+    ticks?: Ticks;
+    /** With ticks: how far the room knows that this user has got it. Say more by ack. */
+    acked?: number;
 }
 /** ConversationSettings are how a user keeps a conversation, on all devices. */
 export interface ConversationSettings {
@@ -1188,6 +1319,8 @@ export interface HistoryReply {
     first?: number;
     /** Only inside HistoriesReply: why this room could not be read. */
     error?: Error;
+    /** Present for a member of a room that has receipts. */
+    ticks?: Ticks;
 }
 /** RoomMessage is an entry of a room's log. */
 export interface RoomMessage {
@@ -1224,6 +1357,17 @@ export interface RoomMessage {
     ended?: boolean;
     /** Not a message: whom it is from asks to join. */
     asks?: boolean;
+    /** How many replies it has had. */
+    replies?: number;
+    /** With reply_to: how many replies that one has had, with this one. */
+    reply_number?: number;
+    reactions?: Reaction[];
+    /** Not a message: the reactions of these messages have changed. */
+    reacted?: Reacted[];
+    /** What was added by append. When it ends an entry with edits has all of it. */
+    text?: string;
+    /** It still grows. */
+    open?: boolean;
 }
 /** RoomChange is what has changed of a room, as given with room.set. */
 export interface RoomChange {
@@ -1308,9 +1452,16 @@ export interface PublishReply {
 /** Ack says how far this device has processed. Send it without id, at most once a second or after 64 entries. */
 export interface Ack {
     /** The last offset of the outbox that was processed, or that a gap has skipped: all before it are done with, too. */
-    outbox: number;
+    outbox?: number;
     /** Of the outbox; an ack for another epoch is ignored. Absent: the present one. */
     epoch?: string;
+    /** Instead: what the device has got of up to 100 rooms that last: the others see it as delivered. */
+    rooms?: RoomAck[];
+}
+/** RoomAck says that a device has got a room's entries up to an offset. */
+export interface RoomAck {
+    room: string;
+    offset: number;
 }
 /** NotifyWhen asks for one outbox entry when a user comes online, if this one may see it then. It goes on without a session. The entry has the type notify_when. */
 export interface NotifyWhen {
@@ -1501,6 +1652,12 @@ export interface Push {
     missed?: string[];
     /** Rooms that last which the session is not in any more, as its user may not be there. */
     expelled?: string[];
+    /** At most once a second for each room. */
+    ticks?: Ticks[];
+    /** This user has reacted, on whichever device. */
+    reacted?: Reacted[];
+    /** Of rooms that the session is in. */
+    append?: AppendPush[];
 }
 }
 /** Of the event `room`: what changed in a room that was entered, or why it could not be and is no longer wanted. */
@@ -1516,6 +1673,11 @@ type RoomEvent = (RoomChange & {
 interface RoomOptions extends Omit<wire.RoomEnter, "room"> {
     /** Of a room that lasts: after which entry of its log to begin. Default: with the latest 50. */
     after?: Position | undefined;
+}
+/** How far all other members of a room are who let this user know: offsets, which only rise. */
+interface Ticks {
+    readonly delivered: number;
+    readonly read: number;
 }
 /** What the client needs of a WebSocket. */
 interface Socket {

@@ -135,6 +135,44 @@ var Claims = class {
 		});
 	}
 };
+// src/entries.ts
+const utf8 = new TextEncoder();
+/** @internal Places in a text that grows count these. */
+const bytes = (text) => utf8.encode(text).length;
+/** @internal A message after an entry; the same object if that is about others. Pushed entries do not say `mine`. */
+function amended(m, entry, pushed) {
+	const { edits, body, preview, text, deleted, edited_at, reply_to, reply_number = 0 } = entry;
+	if (edits === m.offset) return {
+		...m,
+		body,
+		preview,
+		text,
+		deleted,
+		edited_at,
+		open: false,
+		reactions: deleted ? [] : m.reactions
+	};
+	if (reply_to === m.offset && reply_number > (m.replies ?? 0)) return {
+		...m,
+		replies: reply_number
+	};
+	const now = entry.reacted?.find((r) => r.offset === m.offset);
+	if (!now) return m;
+	const mine = (key) => pushed && m.reactions?.some((r) => r.key === key && r.mine);
+	return {
+		...m,
+		reactions: now.reactions?.map((r) => mine(r.key) ? {
+			...r,
+			mine: true
+		} : r)
+	};
+}
+/** @internal A text with a piece; undefined: something is missing between them. */
+function grown(text, piece) {
+	const known = bytes(text) - (piece.at ?? 0);
+	if (known < 0) return void 0;
+	return known === 0 ? text + piece.text : text;
+}
 // src/log.ts
 const AHEAD = 100;
 const SHOWN = 500;
@@ -148,7 +186,7 @@ const blank = (entry) => Object.keys(entry).every((key) => [
 	"count"
 ].includes(key));
 /** Those entries that a room shows: an edit changes another one. */
-const shown = (entries) => entries.filter((e) => !e.edits && !blank(e)).map((e) => ({
+const shown = (entries) => entries.filter((e) => !e.edits && !e.reacted && !blank(e)).map((e) => ({
 	...e,
 	state: "sent"
 }));
@@ -172,6 +210,7 @@ var Log = class {
 	#bare = false;
 	#older;
 	#ended = false;
+	#rereading = /* @__PURE__ */ new Set();
 	#missed = false;
 	constructor(room, after, on) {
 		this.#room = room;
@@ -205,6 +244,45 @@ var Log = class {
 		const conn = this.#on.conn();
 		if (conn && this.#last !== void 0) this.read(conn);
 	}
+	/** Takes what this user has reacted, on whichever device. */
+	reacted({ offset, reactions }) {
+		this.#change(offset, (m) => ({
+			...m,
+			reactions
+		}));
+	}
+	/** Takes a piece of a message that grows. */
+	piece(piece) {
+		this.#change(piece.offset, (m) => {
+			const text = grown(m.text ?? "", piece);
+			if (m.open && text === void 0) this.#reread(m.offset);
+			return m.open && text ? {
+				...m,
+				text
+			} : m;
+		});
+	}
+	/** If that fails the next piece tries again, and the end has all. */
+	async #reread(offset) {
+		if (this.#rereading.has(offset)) return;
+		this.#rereading.add(offset);
+		const one = {
+			room: this.#room.id,
+			after: offset - 1,
+			limit: 1
+		};
+		const page = await this.#on.conn()?.call("history", one).catch(() => void 0);
+		this.#rereading.delete(offset);
+		const text = page?.messages?.find((m) => m.offset === offset)?.text;
+		if (text) this.#change(offset, (m) => m.open ? {
+			...m,
+			text
+		} : m);
+	}
+	#change(offset, change) {
+		this.#entries = this.#entries.map((m) => m.offset === offset ? change(m) : m);
+		this.show();
+	}
 	/** Takes how far the log goes: something may have been missed. */
 	stands(epoch, head) {
 		if (this.#last !== void 0 && (epoch !== this.#epoch || head > this.#last)) this.missed();
@@ -231,6 +309,7 @@ var Log = class {
 					...from
 				});
 				if (this.#reading !== conn) return;
+				this.#on.page(page);
 				more = this.#page(page) || this.#missed;
 			}
 			this.#reading = void 0;
@@ -273,7 +352,7 @@ var Log = class {
 			this.#ahead.delete(offset);
 			if (offset === end + 1) end = entries.push(entry) && offset;
 		}
-		this.#give(entries, end);
+		this.#give(entries, end, to);
 		return !this.#ended && end > last && (more && !first || end < this.#head);
 	}
 	/** What came after an offset was lost, and others stand there now. False: nothing of it had been given. */
@@ -308,16 +387,12 @@ var Log = class {
 		this.show();
 		return more;
 	}
-	#give(entries, last = entries.at(-1)?.offset ?? 0) {
+	/** Gives entries: up to `read` they are of a page, and the others were pushed. */
+	#give(entries, last = entries.at(-1)?.offset ?? 0, read = 0) {
 		const room = this.#room;
 		this.#last = last;
 		if (this.#most) this.#entries = [...this.#entries, ...shown(entries)];
-		for (const { edits, body, deleted, edited_at } of entries) if (edits) this.#entries = this.#entries.map((m) => m.offset === edits ? {
-			...m,
-			body,
-			deleted,
-			edited_at
-		} : m);
+		for (const e of entries) if (e.edits || e.reacted || e.reply_to) this.#entries = this.#entries.map((m) => amended(m, e, e.offset > read));
 		if (this.#entries.length > this.#most) {
 			this.#entries = this.#entries.slice(-this.#most);
 			this.#first = this.#entries[0]?.offset ?? 0;
@@ -529,7 +604,7 @@ var Conversations = class {
 			...shown,
 			head: offset
 		};
-		if (!blank(entry)) now.at = at;
+		if (!blank(entry) && !entry.reacted) now.at = at;
 		if (edits && edits === shown.last?.offset) now.last = {
 			...shown.last,
 			preview,
@@ -773,6 +848,11 @@ var Tab = class {
 };
 // src/once.ts
 const OUTBOX_FULL = 127;
+const WITHOUT_ID = [
+	"delete",
+	"react",
+	"append"
+];
 /**
 * @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one id, on new sockets
 * too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is closed or the signal aborts.
@@ -784,7 +864,7 @@ async function once(session, method, params, { client_id = "", signal }) {
 		while (!session.conn) await session.up();
 		signal?.throwIfAborted();
 		id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
-		return await abortable(session.conn.call(method, method === "delete" ? params : {
+		return await abortable(session.conn.call(method, WITHOUT_ID.includes(method) ? params : {
 			...params,
 			client_id: id
 		}), signal);
@@ -796,6 +876,50 @@ async function once(session, method, params, { client_id = "", signal }) {
 			throw thrown;
 		}
 		await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
+	}
+}
+// src/growing.ts
+const PIECE = 8192;
+/** @internal Appends pieces to an open message, and ends it. What comes while one is on its way goes as one. */
+async function grow(session, of, pieces) {
+	let [at, unsent, busy, failed] = [
+		0,
+		"",
+		false,
+		false
+	];
+	const next = () => unsent.slice(0, PIECE).replace(/[\ud800-\udbff]$/, "");
+	const drain = async () => {
+		busy = true;
+		for (let text = next(); text; text = next()) {
+			unsent = unsent.slice(text.length);
+			await once(session, "append", {
+				...of,
+				at,
+				text
+			}, {});
+			at += bytes(text);
+		}
+		busy = false;
+	};
+	let sending = Promise.resolve();
+	try {
+		for await (const piece of pieces) {
+			if (failed) break;
+			unsent += piece;
+			if (busy) continue;
+			sending = drain();
+			sending.catch(() => {
+				failed = true;
+			});
+		}
+	} finally {
+		await sending;
+		await once(session, "append", {
+			...of,
+			at,
+			end: true
+		}, {});
 	}
 }
 // src/outbox.ts
@@ -1062,6 +1186,75 @@ function watchClock(slept, signal) {
 	}, TICK_MS);
 	signal.addEventListener("abort", () => clearInterval(timer), { once: true });
 }
+// src/receipts.ts
+const ACK_MS = 1e3;
+const ACK_ROOMS = 100;
+/** @internal Says what this device has got of rooms that have receipts, and keeps what the others have. */
+var Receipts = class {
+	#conn;
+	#changed;
+	#rooms = /* @__PURE__ */ new Map();
+	#owed = /* @__PURE__ */ new Map();
+	#timer;
+	constructor(conn, changed) {
+		this.#conn = conn;
+		this.#changed = changed;
+	}
+	get(room) {
+		return this.#rooms.get(room)?.ticks;
+	}
+	/** Takes how a room stands, from the list or from a page of its log. A room that has lost an ack says so here. */
+	stands({ room, epoch, ticks, head = 0, acked = 0 }) {
+		if (!epoch) return;
+		if (!ticks) return void this.#rooms.delete(room);
+		if (this.#rooms.get(room)?.epoch !== epoch) this.#rooms.set(room, {
+			epoch,
+			ticks: {
+				delivered: 0,
+				read: 0
+			}
+		});
+		this.push({
+			...ticks,
+			room
+		});
+		if (head > acked) this.got(room, head);
+	}
+	push({ room = "", delivered = 0, read = 0 }) {
+		const known = this.#rooms.get(room);
+		if (!known || delivered <= known.ticks.delivered && read <= known.ticks.read) return;
+		known.ticks = {
+			delivered: Math.max(delivered, known.ticks.delivered),
+			read: Math.max(read, known.ticks.read)
+		};
+		this.#changed(room, known.ticks);
+	}
+	got(room, offset) {
+		if (!this.#rooms.has(room)) return;
+		this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
+		this.#timer ??= setTimeout(() => this.#ack(), 0);
+	}
+	#ack() {
+		const conn = this.#conn();
+		const rooms = [...this.#owed].slice(0, ACK_ROOMS).map(([room, offset]) => ({
+			room,
+			offset
+		}));
+		this.#timer = conn && rooms.length ? setTimeout(() => this.#ack(), ACK_MS) : void 0;
+		if (!conn || !rooms.length) return;
+		for (const { room } of rooms) this.#owed.delete(room);
+		conn.call("ack", { rooms }).catch(({ retryable }) => {
+			if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
+		});
+	}
+	/** The client was closed, or another user is connected. */
+	clear() {
+		clearTimeout(this.#timer);
+		this.#timer = void 0;
+		this.#owed.clear();
+		this.#rooms.clear();
+	}
+};
 // src/relations.ts
 const BLOCK = {
 	ids: 100,
@@ -2530,13 +2723,10 @@ var Wishes = class {
 			...change,
 			count: room.count
 		});
-		if (push.all) this.missed(push.room);
+		if (push.all) this.log(push.room)?.missed();
 	}
-	missed(room) {
-		this.#logs.get(room)?.missed();
-	}
-	said(entry) {
-		this.#logs.get(entry.room)?.push(entry);
+	log(room = "") {
+		return this.#logs.get(room);
 	}
 	/** This user may not be in a room any more: the server is to say. */
 	again(room) {
@@ -2591,13 +2781,19 @@ var Muster = class extends Target {
 		if (event === "leave") this.#typists.end(detail.user);
 		this.#emit(event, detail);
 	});
+	#receipts = new Receipts(() => this.#session.conn, (room, ticks) => this.#emit("ticks", {
+		room,
+		...ticks
+	}));
 	#wishes = new Wishes(this.#view, {
 		conn: () => this.#session.conn,
 		room: (event) => this.#emit("room", event),
 		message: (entry) => {
 			this.#conversations.said(entry, true);
+			if (entry.body !== void 0) this.#receipts.got(entry.room, entry.offset);
 			if (!blank(entry)) this.#emit("message", entry);
 		},
+		page: (page) => this.#receipts.stands(page),
 		unsent: (...of) => this.#sending.after(...of),
 		changed: ({ id, messages }) => this.#emit("messages", {
 			room: id,
@@ -2648,7 +2844,10 @@ var Muster = class extends Target {
 			conn: () => this.#session.conn,
 			user: () => this.user,
 			changed: () => this.#emit("conversations", this.conversations),
-			stands: (c) => this.#wishes.stands(c),
+			stands: (c) => {
+				this.#receipts.stands(c);
+				this.#wishes.stands(c);
+			},
 			follow: (room, after) => this.#wishes.follow(room, after),
 			unfollow: (room) => this.#wishes.unfollow(room),
 			error: (error) => this.#error(error),
@@ -2879,6 +3078,11 @@ var Muster = class extends Target {
 	*/
 	send(to, body, { client_id, ...how } = {}) {
 		this.#input();
+		if (how.due) return once(this.#session, "send", {
+			...place(to),
+			body,
+			...how
+		}, { client_id });
 		return this.#sending.send({
 			...place(to),
 			body,
@@ -2904,6 +3108,31 @@ var Muster = class extends Target {
 			room,
 			offset
 		}, {});
+	}
+	/** Sends a message whose `text` grows by each piece, such as the answer of a model. Resolves when it has ended. */
+	async stream(to, body, pieces, how = {}) {
+		const sent = await this.send(to, body, {
+			...how,
+			open: true
+		});
+		await grow(this.#session, {
+			...place(to),
+			offset: sent.offset ?? 0
+		}, pieces);
+		return sent;
+	}
+	/** Puts a reaction of this user on a message, such as an emoji, or takes it away. */
+	react({ room, offset = 0 }, key, on = true) {
+		return once(this.#session, "react", {
+			room,
+			offset,
+			key,
+			end: !on
+		}, {});
+	}
+	/** How far the others are in a room that is entered or in the list; undefined if it has no receipts. */
+	ticks(room) {
+		return this.#receipts.get(room);
 	}
 	/** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
 	cast(to, body, how = {}) {
@@ -3039,6 +3268,7 @@ var Muster = class extends Target {
 				this.#unlisten.abort();
 				this.#outbox?.stop();
 				this.#sending.end();
+				this.#receipts.clear();
 				this.#conversations.end();
 				this.#tab.release();
 			},
@@ -3083,6 +3313,7 @@ var Muster = class extends Target {
 		if (reply.user !== this.user) {
 			this.me = null;
 			this.#claims.clear();
+			this.#receipts.clear();
 			if (this.user) this.#conversations.clear();
 		}
 		if (!reply.resumed) this.#claims.lose();
@@ -3128,10 +3359,13 @@ var Muster = class extends Target {
 		if (push.room) this.#wishes.push(push.room);
 		for (const entry of push.messages ?? []) {
 			this.#conversations.said(entry);
-			this.#wishes.said(entry);
+			this.#wishes.log(entry.room)?.push(entry);
 		}
 		for (const c of push.conversations ?? []) this.#conversations.push(c);
-		for (const room of push.missed ?? []) this.#wishes.missed(room);
+		for (const room of push.missed ?? []) this.#wishes.log(room)?.missed();
+		for (const ticks of push.ticks ?? []) this.#receipts.push(ticks);
+		for (const own of push.reacted ?? []) this.#wishes.log(own.room)?.reacted(own);
+		for (const piece of push.append ?? []) this.#wishes.log(piece.room)?.piece(piece);
 		for (const room of push.expelled ?? []) this.#wishes.again(room);
 		for (const cast of push.cast ?? []) this.#emit("cast", cast);
 	}

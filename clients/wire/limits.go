@@ -38,6 +38,10 @@ const (
 	MaxMembers = 100_000
 	// MaxHistories is the most rooms in one histories.
 	MaxHistories = 50
+	// MaxReactionKey is the most bytes of the key of a reaction.
+	MaxReactionKey = 32
+	// MaxGrown is the most bytes of the text of a message that grows.
+	MaxGrown = 64 << 10
 	// MaxMembersPage is the most members in one reply to room.members.
 	MaxMembersPage = 1000
 	// MaxDepth is how deep the JSON of a line may nest.

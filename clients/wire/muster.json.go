@@ -230,6 +230,14 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
 	case *Command_Histories:
 		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Command_React:
+		b = v.React.AppendJSON(putKey(b, start, `"react":`))
+	case *Command_Receipts:
+		b = v.Receipts.AppendJSON(putKey(b, start, `"receipts":`))
+	case *Command_Append:
+		b = v.Append.AppendJSON(putKey(b, start, `"append":`))
+	case *Command_Scheduled:
+		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Command_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
 	}
@@ -447,6 +455,26 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_Histories{v}
 				f.end("histories", v.decodeJSON(d))
 			}
+		case "react":
+			if v := new(React); f.alone(x.Method == nil, "react") {
+				x.Method = &Command_React{v}
+				f.end("react", v.decodeJSON(d))
+			}
+		case "receipts":
+			if v := new(Receipts); f.alone(x.Method == nil, "receipts") {
+				x.Method = &Command_Receipts{v}
+				f.end("receipts", v.decodeJSON(d))
+			}
+		case "append":
+			if v := new(Append); f.alone(x.Method == nil, "append") {
+				x.Method = &Command_Append{v}
+				f.end("append", v.decodeJSON(d))
+			}
+		case "scheduled":
+			if v := new(Scheduled); f.alone(x.Method == nil, "scheduled") {
+				x.Method = &Command_Scheduled{v}
+				f.end("scheduled", v.decodeJSON(d))
+			}
 		case "room.mute":
 			if v := new(RoomMute); f.alone(x.Method == nil, "room.mute") {
 				x.Method = &Command_RoomMute{v}
@@ -554,6 +582,14 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
 	case *Reply_Histories:
 		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Reply_React:
+		b = v.React.AppendJSON(putKey(b, start, `"react":`))
+	case *Reply_Receipts:
+		b = v.Receipts.AppendJSON(putKey(b, start, `"receipts":`))
+	case *Reply_Append:
+		b = v.Append.AppendJSON(putKey(b, start, `"append":`))
+	case *Reply_Scheduled:
+		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Reply_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
 	}
@@ -780,6 +816,26 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(HistoriesReply); f.alone(x.Body == nil, "histories") {
 				x.Body = &Reply_Histories{v}
 				f.end("histories", v.decodeJSON(d))
+			}
+		case "react":
+			if v := new(Reacted); f.alone(x.Body == nil, "react") {
+				x.Body = &Reply_React{v}
+				f.end("react", v.decodeJSON(d))
+			}
+		case "receipts":
+			if v := new(ReceiptsReply); f.alone(x.Body == nil, "receipts") {
+				x.Body = &Reply_Receipts{v}
+				f.end("receipts", v.decodeJSON(d))
+			}
+		case "append":
+			if v := new(AppendReply); f.alone(x.Body == nil, "append") {
+				x.Body = &Reply_Append{v}
+				f.end("append", v.decodeJSON(d))
+			}
+		case "scheduled":
+			if v := new(ScheduledReply); f.alone(x.Body == nil, "scheduled") {
+				x.Body = &Reply_Scheduled{v}
+				f.end("scheduled", v.decodeJSON(d))
 			}
 		case "room.mute":
 			if v := new(Empty); f.alone(x.Body == nil, "room.mute") {
@@ -2244,6 +2300,8 @@ func (x *Send) AppendJSON(b []byte) []byte {
 	b = putStrings(b, start, `"mentions":`, x.Mentions)
 	b = putString(b, start, `"preview":`, x.Preview)
 	b = putNumber(b, start, `"read":`, x.Read)
+	b = putBool(b, start, `"open":`, x.Open)
+	b = putNumber(b, start, `"due":`, x.Due)
 	return append(b, '}')
 }
 
@@ -2267,6 +2325,10 @@ func (x *Send) decodeJSON(d *jx.Decoder) error {
 			f.str(6, "preview", &x.Preview)
 		case "read":
 			number(&f, 7, "read", &x.Read)
+		case "open":
+			f.boolean(8, "open", &x.Open)
+		case "due":
+			number(&f, 9, "due", &x.Due)
 		default:
 			f.skip()
 		}
@@ -2377,6 +2439,378 @@ func (x *Delete) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *React) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"key":`, x.Key)
+	b = putBool(b, start, `"end":`, x.End)
+	b = putString(b, start, `"user":`, x.User)
+	return append(b, '}')
+}
+
+func (x *React) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "key":
+			f.str(2, "key", &x.Key)
+		case "end":
+			f.boolean(3, "end", &x.End)
+		case "user":
+			f.str(4, "user", &x.User)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Reacted) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putMessages(b, start, `"reactions":`, x.Reactions)
+	return append(b, '}')
+}
+
+func (x *Reacted) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "reactions":
+			messages(&f, 2, "reactions", &x.Reactions)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Reaction) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"key":`, x.Key)
+	b = putNumber(b, start, `"count":`, x.Count)
+	b = putBool(b, start, `"mine":`, x.Mine)
+	return append(b, '}')
+}
+
+func (x *Reaction) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "key":
+			f.str(0, "key", &x.Key)
+		case "count":
+			number(&f, 1, "count", &x.Count)
+		case "mine":
+			f.boolean(2, "mine", &x.Mine)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Receipts) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"user":`, x.User)
+	return append(b, '}')
+}
+
+func (x *Receipts) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "user":
+			f.str(2, "user", &x.User)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ReceiptsReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putStrings(b, start, `"delivered":`, x.Delivered)
+	b = putStrings(b, start, `"read":`, x.Read)
+	return append(b, '}')
+}
+
+func (x *ReceiptsReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "delivered":
+			f.strings(0, "delivered", &x.Delivered)
+		case "read":
+			f.strings(1, "read", &x.Read)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Ticks) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"delivered":`, x.Delivered)
+	b = putNumber(b, start, `"read":`, x.Read)
+	return append(b, '}')
+}
+
+func (x *Ticks) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "delivered":
+			number(&f, 1, "delivered", &x.Delivered)
+		case "read":
+			number(&f, 2, "read", &x.Read)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Append) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putNumber(b, start, `"at":`, x.At)
+	b = putString(b, start, `"text":`, x.Text)
+	b = putBool(b, start, `"end":`, x.End)
+	b = putString(b, start, `"user":`, x.User)
+	return append(b, '}')
+}
+
+func (x *Append) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "at":
+			number(&f, 2, "at", &x.At)
+		case "text":
+			f.str(3, "text", &x.Text)
+		case "end":
+			f.boolean(4, "end", &x.End)
+		case "user":
+			f.str(5, "user", &x.User)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *AppendReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"length":`, x.Length)
+	return append(b, '}')
+}
+
+func (x *AppendReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "length":
+			number(&f, 0, "length", &x.Length)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *AppendPush) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putNumber(b, start, `"at":`, x.At)
+	b = putString(b, start, `"text":`, x.Text)
+	return append(b, '}')
+}
+
+func (x *AppendPush) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "at":
+			number(&f, 2, "at", &x.At)
+		case "text":
+			f.str(3, "text", &x.Text)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Scheduled) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putBool(b, start, `"cancel":`, x.Cancel)
+	b = putNumber(b, start, `"due":`, x.Due)
+	b = putRaw(b, start, `"body":`, x.Body)
+	b = putString(b, start, `"preview":`, x.Preview)
+	return append(b, '}')
+}
+
+func (x *Scheduled) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
+		case "cancel":
+			f.boolean(2, "cancel", &x.Cancel)
+		case "due":
+			number(&f, 3, "due", &x.Due)
+		case "body":
+			f.raw(4, "body", &x.Body)
+		case "preview":
+			f.str(5, "preview", &x.Preview)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ScheduledReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"messages":`, x.Messages)
+	return append(b, '}')
+}
+
+func (x *ScheduledReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "messages":
+			messages(&f, 0, "messages", &x.Messages)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ScheduledMessage) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessage(b, start, `"send":`, x.Send)
+	b = putString(b, start, `"failed":`, x.Failed)
+	return append(b, '}')
+}
+
+func (x *ScheduledMessage) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "send":
+			if v := new(Send); f.once(0, "send") {
+				x.Send = v
+				f.end("send", v.decodeJSON(d))
+			}
+		case "failed":
+			f.str(1, "failed", &x.Failed)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Cast) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -2460,6 +2894,7 @@ func (x *History) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"before":`, x.Before)
 	b = putNumber(b, start, `"limit":`, x.Limit)
 	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"reply_to":`, x.ReplyTo)
 	return append(b, '}')
 }
 
@@ -2477,6 +2912,8 @@ func (x *History) decodeJSON(d *jx.Decoder) error {
 			number(&f, 3, "limit", &x.Limit)
 		case "user":
 			f.str(4, "user", &x.User)
+		case "reply_to":
+			number(&f, 5, "reply_to", &x.ReplyTo)
 		default:
 			f.skip()
 		}
@@ -2665,6 +3102,8 @@ func (x *Conversation) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"gone":`, x.Gone)
 	b = putString(b, start, `"user":`, x.User)
 	b = putBool(b, start, `"large":`, x.Large)
+	b = putMessage(b, start, `"ticks":`, x.Ticks)
+	b = putNumber(b, start, `"acked":`, x.Acked)
 	return append(b, '}')
 }
 
@@ -2702,6 +3141,13 @@ func (x *Conversation) decodeJSON(d *jx.Decoder) error {
 			f.str(10, "user", &x.User)
 		case "large":
 			f.boolean(11, "large", &x.Large)
+		case "ticks":
+			if v := new(Ticks); f.once(12, "ticks") {
+				x.Ticks = v
+				f.end("ticks", v.decodeJSON(d))
+			}
+		case "acked":
+			number(&f, 13, "acked", &x.Acked)
 		default:
 			f.skip()
 		}
@@ -2792,6 +3238,7 @@ func (x *HistoryReply) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"began":`, x.Began)
 	b = putNumber(b, start, `"first":`, x.First)
 	b = putMessage(b, start, `"error":`, x.Error)
+	b = putMessage(b, start, `"ticks":`, x.Ticks)
 	return append(b, '}')
 }
 
@@ -2821,6 +3268,11 @@ func (x *HistoryReply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Error); f.once(9, "error") {
 				x.Error = v
 				f.end("error", v.decodeJSON(d))
+			}
+		case "ticks":
+			if v := new(Ticks); f.once(10, "ticks") {
+				x.Ticks = v
+				f.end("ticks", v.decodeJSON(d))
 			}
 		default:
 			f.skip()
@@ -2853,6 +3305,12 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"changed":`, x.RoomChange)
 	b = putBool(b, start, `"ended":`, x.Ended)
 	b = putBool(b, start, `"asks":`, x.Asks)
+	b = putNumber(b, start, `"replies":`, x.Replies)
+	b = putNumber(b, start, `"reply_number":`, x.ReplyNumber)
+	b = putMessages(b, start, `"reactions":`, x.Reactions)
+	b = putMessages(b, start, `"reacted":`, x.Reacted)
+	b = putString(b, start, `"text":`, x.Text)
+	b = putBool(b, start, `"open":`, x.Open)
 	return append(b, '}')
 }
 
@@ -2897,6 +3355,18 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 			f.boolean(15, "ended", &x.Ended)
 		case "asks":
 			f.boolean(16, "asks", &x.Asks)
+		case "replies":
+			number(&f, 17, "replies", &x.Replies)
+		case "reply_number":
+			number(&f, 18, "reply_number", &x.ReplyNumber)
+		case "reactions":
+			messages(&f, 19, "reactions", &x.Reactions)
+		case "reacted":
+			messages(&f, 20, "reacted", &x.Reacted)
+		case "text":
+			f.str(21, "text", &x.Text)
+		case "open":
+			f.boolean(22, "open", &x.Open)
 		default:
 			f.skip()
 		}
@@ -3219,6 +3689,7 @@ func (x *Ack) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putNumber(b, start, `"outbox":`, x.Outbox)
 	b = putString(b, start, `"epoch":`, x.Epoch)
+	b = putMessages(b, start, `"rooms":`, x.Rooms)
 	return append(b, '}')
 }
 
@@ -3230,6 +3701,35 @@ func (x *Ack) decodeJSON(d *jx.Decoder) error {
 			number(&f, 0, "outbox", &x.Outbox)
 		case "epoch":
 			f.str(1, "epoch", &x.Epoch)
+		case "rooms":
+			messages(&f, 2, "rooms", &x.Rooms)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomAck) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	return append(b, '}')
+}
+
+func (x *RoomAck) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
 		default:
 			f.skip()
 		}
@@ -3803,6 +4303,9 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"cast":`, x.Cast)
 	b = putStrings(b, start, `"missed":`, x.Missed)
 	b = putStrings(b, start, `"expelled":`, x.Expelled)
+	b = putMessages(b, start, `"ticks":`, x.Ticks)
+	b = putMessages(b, start, `"reacted":`, x.Reacted)
+	b = putMessages(b, start, `"append":`, x.Append)
 	return append(b, '}')
 }
 
@@ -3856,6 +4359,12 @@ func (x *Push) decodeJSON(d *jx.Decoder) error {
 			f.strings(12, "missed", &x.Missed)
 		case "expelled":
 			f.strings(13, "expelled", &x.Expelled)
+		case "ticks":
+			messages(&f, 14, "ticks", &x.Ticks)
+		case "reacted":
+			messages(&f, 15, "reacted", &x.Reacted)
+		case "append":
+			messages(&f, 16, "append", &x.Append)
 		default:
 			f.skip()
 		}

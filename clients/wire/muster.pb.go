@@ -309,6 +309,10 @@ type Command struct {
 	//	*Command_Delete
 	//	*Command_Cast
 	//	*Command_Histories
+	//	*Command_React
+	//	*Command_Receipts
+	//	*Command_Append
+	//	*Command_Scheduled
 	//	*Command_RoomMute
 	Method        isCommand_Method `protobuf_oneof:"method"`
 	unknownFields protoimpl.UnknownFields
@@ -728,6 +732,42 @@ func (x *Command) GetHistories() *Histories {
 	return nil
 }
 
+func (x *Command) GetReact() *React {
+	if x != nil {
+		if x, ok := x.Method.(*Command_React); ok {
+			return x.React
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReceipts() *Receipts {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Receipts); ok {
+			return x.Receipts
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetAppend() *Append {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Append); ok {
+			return x.Append
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetScheduled() *Scheduled {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Scheduled); ok {
+			return x.Scheduled
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetRoomMute() *RoomMute {
 	if x != nil {
 		if x, ok := x.Method.(*Command_RoomMute); ok {
@@ -905,6 +945,22 @@ type Command_Histories struct {
 	Histories *Histories `protobuf:"bytes,43,opt,name=histories,proto3,oneof"`
 }
 
+type Command_React struct {
+	React *React `protobuf:"bytes,44,opt,name=react,proto3,oneof"`
+}
+
+type Command_Receipts struct {
+	Receipts *Receipts `protobuf:"bytes,45,opt,name=receipts,proto3,oneof"`
+}
+
+type Command_Append struct {
+	Append *Append `protobuf:"bytes,46,opt,name=append,proto3,oneof"`
+}
+
+type Command_Scheduled struct {
+	Scheduled *Scheduled `protobuf:"bytes,47,opt,name=scheduled,proto3,oneof"`
+}
+
 type Command_RoomMute struct {
 	RoomMute *RoomMute `protobuf:"bytes,42,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
@@ -991,6 +1047,14 @@ func (*Command_Cast) isCommand_Method() {}
 
 func (*Command_Histories) isCommand_Method() {}
 
+func (*Command_React) isCommand_Method() {}
+
+func (*Command_Receipts) isCommand_Method() {}
+
+func (*Command_Append) isCommand_Method() {}
+
+func (*Command_Scheduled) isCommand_Method() {}
+
 func (*Command_RoomMute) isCommand_Method() {}
 
 // Reply is one server frame: the answer to a command, a push, or, when empty,
@@ -1043,6 +1107,10 @@ type Reply struct {
 	//	*Reply_Delete
 	//	*Reply_Cast
 	//	*Reply_Histories
+	//	*Reply_React
+	//	*Reply_Receipts
+	//	*Reply_Append
+	//	*Reply_Scheduled
 	//	*Reply_RoomMute
 	Body          isReply_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
@@ -1480,6 +1548,42 @@ func (x *Reply) GetHistories() *HistoriesReply {
 	return nil
 }
 
+func (x *Reply) GetReact() *Reacted {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_React); ok {
+			return x.React
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetReceipts() *ReceiptsReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Receipts); ok {
+			return x.Receipts
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetAppend() *AppendReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Append); ok {
+			return x.Append
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetScheduled() *ScheduledReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Scheduled); ok {
+			return x.Scheduled
+		}
+	}
+	return nil
+}
+
 func (x *Reply) GetRoomMute() *Empty {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_RoomMute); ok {
@@ -1665,6 +1769,22 @@ type Reply_Histories struct {
 	Histories *HistoriesReply `protobuf:"bytes,49,opt,name=histories,proto3,oneof"`
 }
 
+type Reply_React struct {
+	React *Reacted `protobuf:"bytes,50,opt,name=react,proto3,oneof"`
+}
+
+type Reply_Receipts struct {
+	Receipts *ReceiptsReply `protobuf:"bytes,51,opt,name=receipts,proto3,oneof"`
+}
+
+type Reply_Append struct {
+	Append *AppendReply `protobuf:"bytes,52,opt,name=append,proto3,oneof"`
+}
+
+type Reply_Scheduled struct {
+	Scheduled *ScheduledReply `protobuf:"bytes,53,opt,name=scheduled,proto3,oneof"`
+}
+
 type Reply_RoomMute struct {
 	RoomMute *Empty `protobuf:"bytes,48,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
@@ -1754,6 +1874,14 @@ func (*Reply_Delete) isReply_Body() {}
 func (*Reply_Cast) isReply_Body() {}
 
 func (*Reply_Histories) isReply_Body() {}
+
+func (*Reply_React) isReply_Body() {}
+
+func (*Reply_Receipts) isReply_Body() {}
+
+func (*Reply_Append) isReply_Body() {}
+
+func (*Reply_Scheduled) isReply_Body() {}
 
 func (*Reply_RoomMute) isReply_Body() {}
 
@@ -4814,7 +4942,11 @@ type Send struct {
 	// What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
 	Preview string `protobuf:"bytes,7,opt,name=preview,proto3" json:"preview,omitempty"`
 	// The last entry that was shown when this was written: as by read.
-	Read          uint64 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`
+	Read uint64 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`
+	// It has a text beside its body, which grows by append. A room has at most 32 such at a time.
+	Open bool `protobuf:"varint,9,opt,name=open,proto3" json:"open,omitempty"`
+	// When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled.
+	Due           uint64 `protobuf:"varint,10,opt,name=due,proto3" json:"due,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4905,6 +5037,20 @@ func (x *Send) GetRead() uint64 {
 	return 0
 }
 
+func (x *Send) GetOpen() bool {
+	if x != nil {
+		return x.Open
+	}
+	return false
+}
+
+func (x *Send) GetDue() uint64 {
+	if x != nil {
+		return x.Due
+	}
+	return 0
+}
+
 // SendReply is the answer to send, edit and delete: the entry of the log that says so.
 type SendReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4912,7 +5058,7 @@ type SendReply struct {
 	ClientId string `protobuf:"bytes,1,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// Of the room's log.
 	Epoch string `protobuf:"bytes,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
-	// Where in the log it stands.
+	// Where in the log it stands; absent for one that is due later.
 	Offset uint64 `protobuf:"varint,3,opt,name=offset,proto3" json:"offset,omitempty"`
 	// When it was stored.
 	At            uint64 `protobuf:"varint,4,opt,name=at,proto3" json:"at,omitempty"`
@@ -5131,6 +5277,788 @@ func (x *Delete) GetUser() string {
 	return ""
 }
 
+// React puts a reaction of this user on a message, or takes it away. A member has one for each key.
+type React struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The message.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// Such as an emoji; 1 to 32 bytes. A message has at most 50 different ones.
+	Key string `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
+	// Take it away.
+	End bool `protobuf:"varint,4,opt,name=end,proto3" json:"end,omitempty"`
+	// Instead of room: see send.
+	User          string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *React) Reset() {
+	*x = React{}
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *React) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*React) ProtoMessage() {}
+
+func (x *React) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use React.ProtoReflect.Descriptor instead.
+func (*React) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *React) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *React) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *React) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *React) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+func (x *React) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+// Reacted is all reactions that a message has.
+type Reacted struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent inside an entry.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The message.
+	Offset        uint64      `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	Reactions     []*Reaction `protobuf:"bytes,3,rep,name=reactions,proto3" json:"reactions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reacted) Reset() {
+	*x = Reacted{}
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reacted) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reacted) ProtoMessage() {}
+
+func (x *Reacted) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
+func (*Reacted) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *Reacted) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Reacted) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Reacted) GetReactions() []*Reaction {
+	if x != nil {
+		return x.Reactions
+	}
+	return nil
+}
+
+// Reaction is how many members have put one key on a message.
+type Reaction struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Key   string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Count uint32                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// This user is one of them. The push messages is the same for all and never says so: keep what you know.
+	Mine          bool `protobuf:"varint,3,opt,name=mine,proto3" json:"mine,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reaction) Reset() {
+	*x = Reaction{}
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reaction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reaction) ProtoMessage() {}
+
+func (x *Reaction) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
+func (*Reaction) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *Reaction) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *Reaction) GetCount() uint32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *Reaction) GetMine() bool {
+	if x != nil {
+		return x.Mine
+	}
+	return false
+}
+
+// Receipts lists who has got a message, and who has read it, as far as they let this user know.
+type Receipts struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The message.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// Instead of room: see send.
+	User          string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Receipts) Reset() {
+	*x = Receipts{}
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Receipts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Receipts) ProtoMessage() {}
+
+func (x *Receipts) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
+func (*Receipts) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *Receipts) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Receipts) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Receipts) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+type ReceiptsReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Those who have got it and not read it.
+	Delivered     []string `protobuf:"bytes,1,rep,name=delivered,proto3" json:"delivered,omitempty"`
+	Read          []string `protobuf:"bytes,2,rep,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReceiptsReply) Reset() {
+	*x = ReceiptsReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReceiptsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReceiptsReply) ProtoMessage() {}
+
+func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
+func (*ReceiptsReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *ReceiptsReply) GetDelivered() []string {
+	if x != nil {
+		return x.Delivered
+	}
+	return nil
+}
+
+func (x *ReceiptsReply) GetRead() []string {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+// Ticks say how far all other members are who let this user know, in a room of up to 100. They only rise in an epoch.
+type Ticks struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// A device of each has got all up to here.
+	Delivered uint64 `protobuf:"varint,2,opt,name=delivered,proto3" json:"delivered,omitempty"`
+	// Each has read all up to here.
+	Read          uint64 `protobuf:"varint,3,opt,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Ticks) Reset() {
+	*x = Ticks{}
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Ticks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Ticks) ProtoMessage() {}
+
+func (x *Ticks) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
+func (*Ticks) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *Ticks) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Ticks) GetDelivered() uint64 {
+	if x != nil {
+		return x.Delivered
+	}
+	return 0
+}
+
+func (x *Ticks) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
+// Append adds a piece to the text of a message that was sent with open. Its author can, and the application.
+type Append struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The message.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// How many bytes of UTF-8 stand before the piece. What is there already is skipped, so a piece may be sent again;
+	// one that would leave a gap is refused with CONFLICT.
+	At uint64 `protobuf:"varint,3,opt,name=at,proto3" json:"at,omitempty"`
+	// The whole text has at most 64 KiB.
+	Text string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	// It is the last piece. Else the message ends 60 s after the last one.
+	End bool `protobuf:"varint,5,opt,name=end,proto3" json:"end,omitempty"`
+	// Instead of room: see send.
+	User          string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Append) Reset() {
+	*x = Append{}
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Append) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Append) ProtoMessage() {}
+
+func (x *Append) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Append.ProtoReflect.Descriptor instead.
+func (*Append) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+}
+
+func (x *Append) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Append) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Append) GetAt() uint64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *Append) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *Append) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+func (x *Append) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+type AppendReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How many bytes are stored for good: the at of the next piece.
+	Length        uint64 `protobuf:"varint,1,opt,name=length,proto3" json:"length,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppendReply) Reset() {
+	*x = AppendReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppendReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppendReply) ProtoMessage() {}
+
+func (x *AppendReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
+func (*AppendReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *AppendReply) GetLength() uint64 {
+	if x != nil {
+		return x.Length
+	}
+	return 0
+}
+
+// AppendPush is a piece of a message that grows. After a gap, history has the text so far.
+type AppendPush struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The message.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// How many bytes of UTF-8 stand before it.
+	At            uint64 `protobuf:"varint,3,opt,name=at,proto3" json:"at,omitempty"`
+	Text          string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppendPush) Reset() {
+	*x = AppendPush{}
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppendPush) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppendPush) ProtoMessage() {}
+
+func (x *AppendPush) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
+func (*AppendPush) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *AppendPush) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *AppendPush) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *AppendPush) GetAt() uint64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *AppendPush) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+// Scheduled lists what this user has sent with due and has not appeared. With client_id it changes one first.
+type Scheduled struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Only those for this room; needed with client_id.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// As given with send.
+	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// It is not to appear.
+	Cancel bool `protobuf:"varint,3,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	// Another time. One that has failed is tried again then.
+	Due uint64 `protobuf:"varint,4,opt,name=due,proto3" json:"due,omitempty"`
+	// Another body, …
+	Body string `protobuf:"bytes,5,opt,name=body,proto3" json:"body,omitempty"`
+	// … and its preview.
+	Preview       string `protobuf:"bytes,6,opt,name=preview,proto3" json:"preview,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Scheduled) Reset() {
+	*x = Scheduled{}
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Scheduled) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Scheduled) ProtoMessage() {}
+
+func (x *Scheduled) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
+func (*Scheduled) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+}
+
+func (x *Scheduled) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Scheduled) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+func (x *Scheduled) GetCancel() bool {
+	if x != nil {
+		return x.Cancel
+	}
+	return false
+}
+
+func (x *Scheduled) GetDue() uint64 {
+	if x != nil {
+		return x.Due
+	}
+	return 0
+}
+
+func (x *Scheduled) GetBody() string {
+	if x != nil {
+		return x.Body
+	}
+	return ""
+}
+
+func (x *Scheduled) GetPreview() string {
+	if x != nil {
+		return x.Preview
+	}
+	return ""
+}
+
+type ScheduledReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The earliest first.
+	Messages      []*ScheduledMessage `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ScheduledReply) Reset() {
+	*x = ScheduledReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ScheduledReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ScheduledReply) ProtoMessage() {}
+
+func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
+func (*ScheduledReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+}
+
+func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+// ScheduledMessage is a message for later.
+type ScheduledMessage struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Send  *Send                  `protobuf:"bytes,1,opt,name=send,proto3" json:"send,omitempty"`
+	// Why the room has refused it when it was due.
+	Failed        string `protobuf:"bytes,2,opt,name=failed,proto3" json:"failed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ScheduledMessage) Reset() {
+	*x = ScheduledMessage{}
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ScheduledMessage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ScheduledMessage) ProtoMessage() {}
+
+func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
+func (*ScheduledMessage) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+}
+
+func (x *ScheduledMessage) GetSend() *Send {
+	if x != nil {
+		return x.Send
+	}
+	return nil
+}
+
+func (x *ScheduledMessage) GetFailed() string {
+	if x != nil {
+		return x.Failed
+	}
+	return ""
+}
+
 // Cast shows something to those who are in a room that lasts, at most once: a cursor, the state of a game. It is not stored, and goes first
 // when somebody does not keep up.
 type Cast struct {
@@ -5150,7 +6078,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5162,7 +6090,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5175,7 +6103,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Cast) GetRoom() string {
@@ -5231,7 +6159,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5243,7 +6171,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5256,7 +6184,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -5305,14 +6233,16 @@ type History struct {
 	// At most 100; if absent 50.
 	Limit uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
 	// Instead of room: see send.
-	User          string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	User string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	// Only the replies to this message, the latest first in pages: before is the from of the last page.
+	ReplyTo       uint64 `protobuf:"varint,6,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5324,7 +6254,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5337,7 +6267,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *History) GetRoom() string {
@@ -5375,6 +6305,13 @@ func (x *History) GetUser() string {
 	return ""
 }
 
+func (x *History) GetReplyTo() uint64 {
+	if x != nil {
+		return x.ReplyTo
+	}
+	return 0
+}
+
 // Histories is history for up to 50 rooms at once: what came after an offset in each.
 type Histories struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5387,7 +6324,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5399,7 +6336,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5412,7 +6349,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -5439,7 +6376,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5451,7 +6388,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5464,7 +6401,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -5486,7 +6423,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5498,7 +6435,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5511,7 +6448,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -5542,7 +6479,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5554,7 +6491,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5567,7 +6504,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Read) GetRoom() string {
@@ -5604,7 +6541,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5616,7 +6553,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5629,7 +6566,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -5657,7 +6594,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5669,7 +6606,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5682,7 +6619,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -5726,14 +6663,18 @@ type Conversation struct {
 	User string `protobuf:"bytes,11,opt,name=user,proto3" json:"user,omitempty"`
 	// It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every
 	// 5 s while something is said, and at once when their user is mentioned by name.
-	Large         bool `protobuf:"varint,12,opt,name=large,proto3" json:"large,omitempty"`
+	Large bool `protobuf:"varint,12,opt,name=large,proto3" json:"large,omitempty"`
+	// Present if the room has receipts.
+	Ticks *Ticks `protobuf:"bytes,13,opt,name=ticks,proto3" json:"ticks,omitempty"`
+	// With ticks: how far the room knows that this user has got it. Say more by ack.
+	Acked         uint64 `protobuf:"varint,14,opt,name=acked,proto3" json:"acked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5745,7 +6686,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5758,7 +6699,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -5845,6 +6786,20 @@ func (x *Conversation) GetLarge() bool {
 	return false
 }
 
+func (x *Conversation) GetTicks() *Ticks {
+	if x != nil {
+		return x.Ticks
+	}
+	return nil
+}
+
+func (x *Conversation) GetAcked() uint64 {
+	if x != nil {
+		return x.Acked
+	}
+	return 0
+}
+
 // ConversationSettings are how a user keeps a conversation, on all devices.
 type ConversationSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5860,7 +6815,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5872,7 +6827,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5885,7 +6840,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -5926,7 +6881,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5938,7 +6893,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5951,7 +6906,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -6008,14 +6963,16 @@ type HistoryReply struct {
 	// Where the log begins: older entries are not kept any more.
 	First uint64 `protobuf:"varint,9,opt,name=first,proto3" json:"first,omitempty"`
 	// Only inside HistoriesReply: why this room could not be read.
-	Error         *Error `protobuf:"bytes,10,opt,name=error,proto3" json:"error,omitempty"`
+	Error *Error `protobuf:"bytes,10,opt,name=error,proto3" json:"error,omitempty"`
+	// Present for a member of a room that has receipts.
+	Ticks         *Ticks `protobuf:"bytes,11,opt,name=ticks,proto3" json:"ticks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6027,7 +6984,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6040,7 +6997,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -6113,6 +7070,13 @@ func (x *HistoryReply) GetError() *Error {
 	return nil
 }
 
+func (x *HistoryReply) GetTicks() *Ticks {
+	if x != nil {
+		return x.Ticks
+	}
+	return nil
+}
+
 // RoomMessage is an entry of a room's log.
 type RoomMessage struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6148,14 +7112,25 @@ type RoomMessage struct {
 	// Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log.
 	Ended bool `protobuf:"varint,16,opt,name=ended,proto3" json:"ended,omitempty"`
 	// Not a message: whom it is from asks to join.
-	Asks          bool `protobuf:"varint,17,opt,name=asks,proto3" json:"asks,omitempty"`
+	Asks bool `protobuf:"varint,17,opt,name=asks,proto3" json:"asks,omitempty"`
+	// How many replies it has had.
+	Replies uint64 `protobuf:"varint,18,opt,name=replies,proto3" json:"replies,omitempty"`
+	// With reply_to: how many replies that one has had, with this one.
+	ReplyNumber uint64      `protobuf:"varint,19,opt,name=reply_number,json=replyNumber,proto3" json:"reply_number,omitempty"`
+	Reactions   []*Reaction `protobuf:"bytes,20,rep,name=reactions,proto3" json:"reactions,omitempty"`
+	// Not a message: the reactions of these messages have changed.
+	Reacted []*Reacted `protobuf:"bytes,21,rep,name=reacted,proto3" json:"reacted,omitempty"`
+	// What was added by append. When it ends an entry with edits has all of it.
+	Text string `protobuf:"bytes,22,opt,name=text,proto3" json:"text,omitempty"`
+	// It still grows.
+	Open          bool `protobuf:"varint,23,opt,name=open,proto3" json:"open,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6167,7 +7142,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6180,7 +7155,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -6302,6 +7277,48 @@ func (x *RoomMessage) GetAsks() bool {
 	return false
 }
 
+func (x *RoomMessage) GetReplies() uint64 {
+	if x != nil {
+		return x.Replies
+	}
+	return 0
+}
+
+func (x *RoomMessage) GetReplyNumber() uint64 {
+	if x != nil {
+		return x.ReplyNumber
+	}
+	return 0
+}
+
+func (x *RoomMessage) GetReactions() []*Reaction {
+	if x != nil {
+		return x.Reactions
+	}
+	return nil
+}
+
+func (x *RoomMessage) GetReacted() []*Reacted {
+	if x != nil {
+		return x.Reacted
+	}
+	return nil
+}
+
+func (x *RoomMessage) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *RoomMessage) GetOpen() bool {
+	if x != nil {
+		return x.Open
+	}
+	return false
+}
+
 // RoomChange is what has changed of a room, as given with room.set.
 type RoomChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6313,7 +7330,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6325,7 +7342,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6338,7 +7355,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -6369,7 +7386,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6381,7 +7398,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6394,7 +7411,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -6433,7 +7450,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6445,7 +7462,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6458,7 +7475,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Contact) GetUser() string {
@@ -6485,7 +7502,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6497,7 +7514,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6510,7 +7527,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -6533,7 +7550,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6545,7 +7562,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6558,7 +7575,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -6586,7 +7603,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6598,7 +7615,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6611,7 +7628,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -6648,7 +7665,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6660,7 +7677,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6673,7 +7690,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -6731,7 +7748,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6743,7 +7760,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6756,7 +7773,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Block) GetAdd() []string {
@@ -6798,7 +7815,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6810,7 +7827,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6823,7 +7840,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Publish) GetUser() string {
@@ -6887,7 +7904,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6899,7 +7916,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6912,7 +7929,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -6935,14 +7952,16 @@ type Ack struct {
 	// The last offset of the outbox that was processed, or that a gap has skipped: all before it are done with, too.
 	Outbox uint64 `protobuf:"varint,1,opt,name=outbox,proto3" json:"outbox,omitempty"`
 	// Of the outbox; an ack for another epoch is ignored. Absent: the present one.
-	Epoch         string `protobuf:"bytes,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Epoch string `protobuf:"bytes,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// Instead: what the device has got of up to 100 rooms that last: the others see it as delivered.
+	Rooms         []*RoomAck `protobuf:"bytes,3,rep,name=rooms,proto3" json:"rooms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6954,7 +7973,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6967,7 +7986,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -6982,6 +8001,66 @@ func (x *Ack) GetEpoch() string {
 		return x.Epoch
 	}
 	return ""
+}
+
+func (x *Ack) GetRooms() []*RoomAck {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
+// RoomAck says that a device has got a room's entries up to an offset.
+type RoomAck struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	Offset        uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomAck) Reset() {
+	*x = RoomAck{}
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomAck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomAck) ProtoMessage() {}
+
+func (x *RoomAck) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
+func (*RoomAck) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+}
+
+func (x *RoomAck) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomAck) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
 }
 
 // NotifyWhen asks for one outbox entry when a user comes online, if this one may see it then. It goes on
@@ -7002,7 +8081,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7014,7 +8093,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7027,7 +8106,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -7074,7 +8153,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7086,7 +8165,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7099,7 +8178,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Device) GetProvider() string {
@@ -7143,7 +8222,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7155,7 +8234,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7168,7 +8247,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -7221,7 +8300,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7233,7 +8312,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7246,7 +8325,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -7296,7 +8375,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7308,7 +8387,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7321,7 +8400,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -7402,7 +8481,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7414,7 +8493,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7427,7 +8506,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Occupant) GetUser() string {
@@ -7469,7 +8548,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7481,7 +8560,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7494,7 +8573,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -7544,7 +8623,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7556,7 +8635,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7569,7 +8648,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Presence) GetUser() string {
@@ -7680,7 +8759,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7692,7 +8771,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7705,7 +8784,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -7755,7 +8834,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7767,7 +8846,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7780,7 +8859,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -7840,7 +8919,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7852,7 +8931,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7865,7 +8944,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -7928,7 +9007,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7940,7 +9019,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7953,7 +9032,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -7983,7 +9062,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7995,7 +9074,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8008,7 +9087,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -8047,7 +9126,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8059,7 +9138,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8072,7 +9151,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -8113,7 +9192,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8125,7 +9204,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8138,7 +9217,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -8169,14 +9248,20 @@ type Push struct {
 	// Rooms that last and that the session has entered, of which it may have missed entries: read on with history.
 	Missed []string `protobuf:"bytes,14,rep,name=missed,proto3" json:"missed,omitempty"`
 	// Rooms that last which the session is not in any more, as its user may not be there.
-	Expelled      []string `protobuf:"bytes,15,rep,name=expelled,proto3" json:"expelled,omitempty"`
+	Expelled []string `protobuf:"bytes,15,rep,name=expelled,proto3" json:"expelled,omitempty"`
+	// At most once a second for each room.
+	Ticks []*Ticks `protobuf:"bytes,16,rep,name=ticks,proto3" json:"ticks,omitempty"`
+	// This user has reacted, on whichever device.
+	Reacted []*Reacted `protobuf:"bytes,17,rep,name=reacted,proto3" json:"reacted,omitempty"`
+	// Of rooms that the session is in.
+	Append        []*AppendPush `protobuf:"bytes,18,rep,name=append,proto3" json:"append,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8188,7 +9273,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8201,7 +9286,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -8302,6 +9387,27 @@ func (x *Push) GetExpelled() []string {
 	return nil
 }
 
+func (x *Push) GetTicks() []*Ticks {
+	if x != nil {
+		return x.Ticks
+	}
+	return nil
+}
+
+func (x *Push) GetReacted() []*Reacted {
+	if x != nil {
+		return x.Reacted
+	}
+	return nil
+}
+
+func (x *Push) GetAppend() []*AppendPush {
+	if x != nil {
+		return x.Append
+	}
+	return nil
+}
+
 var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 	{
 		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
@@ -8337,7 +9443,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xbf\x10\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xff\x11\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12.\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectH\x00R\aconnect\x12.\n" +
@@ -8386,9 +9492,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditH\x00R\x04edit\x12+\n" +
 	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteH\x00R\x06delete\x12%\n" +
 	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastH\x00R\x04cast\x124\n" +
-	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesH\x00R\thistories\x123\n" +
+	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesH\x00R\thistories\x12(\n" +
+	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactH\x00R\x05react\x121\n" +
+	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsH\x00R\breceipts\x12+\n" +
+	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendH\x00R\x06append\x124\n" +
+	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledH\x00R\tscheduled\x123\n" +
 	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.muteB\b\n" +
-	"\x06method\"\xc4\x11\n" +
+	"\x06method\"\x95\x13\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -8439,7 +9549,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04edit\x18* \x01(\v2\x14.muster.v1.SendReplyH\x00R\x04edit\x12.\n" +
 	"\x06delete\x18+ \x01(\v2\x14.muster.v1.SendReplyH\x00R\x06delete\x12&\n" +
 	"\x04cast\x18, \x01(\v2\x10.muster.v1.EmptyH\x00R\x04cast\x129\n" +
-	"\thistories\x181 \x01(\v2\x19.muster.v1.HistoriesReplyH\x00R\thistories\x120\n" +
+	"\thistories\x181 \x01(\v2\x19.muster.v1.HistoriesReplyH\x00R\thistories\x12*\n" +
+	"\x05react\x182 \x01(\v2\x12.muster.v1.ReactedH\x00R\x05react\x126\n" +
+	"\breceipts\x183 \x01(\v2\x18.muster.v1.ReceiptsReplyH\x00R\breceipts\x120\n" +
+	"\x06append\x184 \x01(\v2\x16.muster.v1.AppendReplyH\x00R\x06append\x129\n" +
+	"\tscheduled\x185 \x01(\v2\x19.muster.v1.ScheduledReplyH\x00R\tscheduled\x120\n" +
 	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.muteB\x06\n" +
 	"\x04body\"\a\n" +
 	"\x05Empty\"\xbd\x01\n" +
@@ -8679,7 +9793,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05since\x18\x03 \x01(\x04R\x05since\x12!\n" +
 	"\fbanned_until\x18\x04 \x01(\x04R\vbannedUntil\x12\x1f\n" +
 	"\vmuted_until\x18\x05 \x01(\x04R\n" +
-	"mutedUntil\"\xca\x01\n" +
+	"mutedUntil\"\xf0\x01\n" +
 	"\x04Send\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x18\n" +
@@ -8688,7 +9802,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1a\n" +
 	"\bmentions\x18\x06 \x03(\tR\bmentions\x12\x18\n" +
 	"\apreview\x18\a \x01(\tR\apreview\x12\x12\n" +
-	"\x04read\x18\b \x01(\x04R\x04read\"f\n" +
+	"\x04read\x18\b \x01(\x04R\x04read\x12\x12\n" +
+	"\x04open\x18\t \x01(\bR\x04open\x12\x10\n" +
+	"\x03due\x18\n" +
+	" \x01(\x04R\x03due\"f\n" +
 	"\tSendReply\x12\x1b\n" +
 	"\tclient_id\x18\x01 \x01(\tR\bclientId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x16\n" +
@@ -8704,7 +9821,59 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06Delete\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04user\x18\x03 \x01(\tR\x04user\"j\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\"k\n" +
+	"\x05React\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x10\n" +
+	"\x03key\x18\x03 \x01(\tR\x03key\x12\x10\n" +
+	"\x03end\x18\x04 \x01(\bR\x03end\x12\x12\n" +
+	"\x04user\x18\x05 \x01(\tR\x04user\"h\n" +
+	"\aReacted\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x121\n" +
+	"\treactions\x18\x03 \x03(\v2\x13.muster.v1.ReactionR\treactions\"F\n" +
+	"\bReaction\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\rR\x05count\x12\x12\n" +
+	"\x04mine\x18\x03 \x01(\bR\x04mine\"J\n" +
+	"\bReceipts\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\"A\n" +
+	"\rReceiptsReply\x12\x1c\n" +
+	"\tdelivered\x18\x01 \x03(\tR\tdelivered\x12\x12\n" +
+	"\x04read\x18\x02 \x03(\tR\x04read\"M\n" +
+	"\x05Ticks\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\tdelivered\x18\x02 \x01(\x04R\tdelivered\x12\x12\n" +
+	"\x04read\x18\x03 \x01(\x04R\x04read\"~\n" +
+	"\x06Append\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x0e\n" +
+	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x12\n" +
+	"\x04text\x18\x04 \x01(\tR\x04text\x12\x10\n" +
+	"\x03end\x18\x05 \x01(\bR\x03end\x12\x12\n" +
+	"\x04user\x18\x06 \x01(\tR\x04user\"%\n" +
+	"\vAppendReply\x12\x16\n" +
+	"\x06length\x18\x01 \x01(\x04R\x06length\"\\\n" +
+	"\n" +
+	"AppendPush\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x0e\n" +
+	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x12\n" +
+	"\x04text\x18\x04 \x01(\tR\x04text\"\x9a\x01\n" +
+	"\tScheduled\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
+	"\x06cancel\x18\x03 \x01(\bR\x06cancel\x12\x10\n" +
+	"\x03due\x18\x04 \x01(\x04R\x03due\x12\x18\n" +
+	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x18\n" +
+	"\apreview\x18\x06 \x01(\tR\apreview\"I\n" +
+	"\x0eScheduledReply\x127\n" +
+	"\bmessages\x18\x01 \x03(\v2\x1b.muster.v1.ScheduledMessageR\bmessages\"O\n" +
+	"\x10ScheduledMessage\x12#\n" +
+	"\x04send\x18\x01 \x01(\v2\x0f.muster.v1.SendR\x04send\x12\x16\n" +
+	"\x06failed\x18\x02 \x01(\tR\x06failed\"j\n" +
 	"\x04Cast\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x0e\n" +
@@ -8716,13 +9885,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x10\n" +
 	"\x03key\x18\x03 \x01(\tR\x03key\x12\x0e\n" +
 	"\x02to\x18\x04 \x01(\tR\x02to\x12\x18\n" +
-	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\"\x84\x01\n" +
+	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\"\x9f\x01\n" +
 	"\aHistory\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x19\n" +
 	"\x05after\x18\x02 \x01(\x04H\x00R\x05after\x88\x01\x01\x12\x16\n" +
 	"\x06before\x18\x03 \x01(\x04R\x06before\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x12\n" +
-	"\x04user\x18\x05 \x01(\tR\x04userB\b\n" +
+	"\x04user\x18\x05 \x01(\tR\x04user\x12\x19\n" +
+	"\breply_to\x18\x06 \x01(\x04R\areplyToB\b\n" +
 	"\x06_after\"N\n" +
 	"\tHistories\x12+\n" +
 	"\x05rooms\x18\x01 \x03(\v2\x15.muster.v1.RoomOffsetR\x05rooms\x12\x14\n" +
@@ -8742,7 +9912,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\"g\n" +
 	"\x12ConversationsReply\x12=\n" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\xcb\x02\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\x89\x03\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -8756,7 +9926,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04gone\x18\n" +
 	" \x01(\bR\x04gone\x12\x12\n" +
 	"\x04user\x18\v \x01(\tR\x04user\x12\x14\n" +
-	"\x05large\x18\f \x01(\bR\x05large\"g\n" +
+	"\x05large\x18\f \x01(\bR\x05large\x12&\n" +
+	"\x05ticks\x18\r \x01(\v2\x10.muster.v1.TicksR\x05ticks\x12\x14\n" +
+	"\x05acked\x18\x0e \x01(\x04R\x05acked\"g\n" +
 	"\x14ConversationSettings\x12\x1f\n" +
 	"\vmuted_until\x18\x01 \x01(\x04R\n" +
 	"mutedUntil\x12\x16\n" +
@@ -8771,7 +9943,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x05 \x01(\tR\x04userB\x0e\n" +
 	"\f_muted_untilB\t\n" +
 	"\a_hiddenB\t\n" +
-	"\a_marked\"\x8c\x02\n" +
+	"\a_marked\"\xb4\x02\n" +
 	"\fHistoryReply\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -8783,7 +9955,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05began\x18\b \x01(\x04R\x05began\x12\x14\n" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
-	" \x01(\v2\x10.muster.v1.ErrorR\x05error\"\xda\x03\n" +
+	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xa0\x05\n" +
 	"\vRoomMessage\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
@@ -8802,7 +9975,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\apreview\x18\x0f \x01(\tR\apreview\x123\n" +
 	"\vroom_change\x18\x0e \x01(\v2\x15.muster.v1.RoomChangeR\achanged\x12\x14\n" +
 	"\x05ended\x18\x10 \x01(\bR\x05ended\x12\x12\n" +
-	"\x04asks\x18\x11 \x01(\bR\x04asks\"v\n" +
+	"\x04asks\x18\x11 \x01(\bR\x04asks\x12\x18\n" +
+	"\areplies\x18\x12 \x01(\x04R\areplies\x12!\n" +
+	"\freply_number\x18\x13 \x01(\x04R\vreplyNumber\x121\n" +
+	"\treactions\x18\x14 \x03(\v2\x13.muster.v1.ReactionR\treactions\x12,\n" +
+	"\areacted\x18\x15 \x03(\v2\x12.muster.v1.ReactedR\areacted\x12\x12\n" +
+	"\x04text\x18\x16 \x01(\tR\x04text\x12\x12\n" +
+	"\x04open\x18\x17 \x01(\bR\x04open\"v\n" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
@@ -8846,10 +10025,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\back_mode\x18\a \x01(\tR\aackMode\";\n" +
 	"\fPublishReply\x12\x1b\n" +
 	"\tclient_id\x18\x01 \x01(\tR\bclientId\x12\x0e\n" +
-	"\x02at\x18\x02 \x01(\x04R\x02at\"3\n" +
+	"\x02at\x18\x02 \x01(\x04R\x02at\"]\n" +
 	"\x03Ack\x12\x16\n" +
 	"\x06outbox\x18\x01 \x01(\x04R\x06outbox\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\tR\x05epoch\"_\n" +
+	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12(\n" +
+	"\x05rooms\x18\x03 \x03(\v2\x12.muster.v1.RoomAckR\x05rooms\"5\n" +
+	"\aRoomAck\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"_\n" +
 	"\n" +
 	"NotifyWhen\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
@@ -8940,7 +10123,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\treconnect\x18\x03 \x01(\bR\treconnect\x12$\n" +
 	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\",\n" +
 	"\x12SessionRevokedPush\x12\x16\n" +
-	"\x06reason\x18\x01 \x01(\tR\x06reason\"\x9f\x05\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\"\xa4\x06\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -8958,7 +10141,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\rconversations\x18\r \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12'\n" +
 	"\x04cast\x18\f \x03(\v2\x13.muster.v1.CastPushR\x04cast\x12\x16\n" +
 	"\x06missed\x18\x0e \x03(\tR\x06missed\x12\x1a\n" +
-	"\bexpelled\x18\x0f \x03(\tR\bexpelled*\x8a\x01\n" +
+	"\bexpelled\x18\x0f \x03(\tR\bexpelled\x12&\n" +
+	"\x05ticks\x18\x10 \x03(\v2\x10.muster.v1.TicksR\x05ticks\x12,\n" +
+	"\areacted\x18\x11 \x03(\v2\x12.muster.v1.ReactedR\areacted\x12-\n" +
+	"\x06append\x18\x12 \x03(\v2\x15.muster.v1.AppendPushR\x06append*\x8a\x01\n" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fSTATE_ONLINE\x10\x01\x12\x0e\n" +
@@ -9004,7 +10190,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 90)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 103)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -9059,48 +10245,61 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*SendReply)(nil),                 // 50: muster.v1.SendReply
 	(*Edit)(nil),                      // 51: muster.v1.Edit
 	(*Delete)(nil),                    // 52: muster.v1.Delete
-	(*Cast)(nil),                      // 53: muster.v1.Cast
-	(*CastPush)(nil),                  // 54: muster.v1.CastPush
-	(*History)(nil),                   // 55: muster.v1.History
-	(*Histories)(nil),                 // 56: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 57: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 58: muster.v1.RoomOffset
-	(*Read)(nil),                      // 59: muster.v1.Read
-	(*Conversations)(nil),             // 60: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 61: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 62: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 63: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 64: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 65: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 66: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 67: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 68: muster.v1.MemberChange
-	(*Contact)(nil),                   // 69: muster.v1.Contact
-	(*ContactReply)(nil),              // 70: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 71: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 72: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 73: muster.v1.ContactRow
-	(*Block)(nil),                     // 74: muster.v1.Block
-	(*Publish)(nil),                   // 75: muster.v1.Publish
-	(*PublishReply)(nil),              // 76: muster.v1.PublishReply
-	(*Ack)(nil),                       // 77: muster.v1.Ack
-	(*NotifyWhen)(nil),                // 78: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 79: muster.v1.Device
-	(*OutboxPush)(nil),                // 80: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 81: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 82: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 83: muster.v1.Occupant
-	(*DeviceState)(nil),               // 84: muster.v1.DeviceState
-	(*Presence)(nil),                  // 85: muster.v1.Presence
-	(*Self)(nil),                      // 86: muster.v1.Self
-	(*TypingPush)(nil),                // 87: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 88: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 89: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 90: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 91: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 92: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 93: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 94: google.protobuf.FieldOptions
+	(*React)(nil),                     // 53: muster.v1.React
+	(*Reacted)(nil),                   // 54: muster.v1.Reacted
+	(*Reaction)(nil),                  // 55: muster.v1.Reaction
+	(*Receipts)(nil),                  // 56: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 57: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 58: muster.v1.Ticks
+	(*Append)(nil),                    // 59: muster.v1.Append
+	(*AppendReply)(nil),               // 60: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 61: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 62: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 63: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 64: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 65: muster.v1.Cast
+	(*CastPush)(nil),                  // 66: muster.v1.CastPush
+	(*History)(nil),                   // 67: muster.v1.History
+	(*Histories)(nil),                 // 68: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 69: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 70: muster.v1.RoomOffset
+	(*Read)(nil),                      // 71: muster.v1.Read
+	(*Conversations)(nil),             // 72: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 73: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 74: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 75: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 76: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 77: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 78: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 79: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 80: muster.v1.MemberChange
+	(*Contact)(nil),                   // 81: muster.v1.Contact
+	(*ContactReply)(nil),              // 82: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 83: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 84: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 85: muster.v1.ContactRow
+	(*Block)(nil),                     // 86: muster.v1.Block
+	(*Publish)(nil),                   // 87: muster.v1.Publish
+	(*PublishReply)(nil),              // 88: muster.v1.PublishReply
+	(*Ack)(nil),                       // 89: muster.v1.Ack
+	(*RoomAck)(nil),                   // 90: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 91: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 92: muster.v1.Device
+	(*OutboxPush)(nil),                // 93: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 94: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 95: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 96: muster.v1.Occupant
+	(*DeviceState)(nil),               // 97: muster.v1.DeviceState
+	(*Presence)(nil),                  // 98: muster.v1.Presence
+	(*Self)(nil),                      // 99: muster.v1.Self
+	(*TypingPush)(nil),                // 100: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 101: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 102: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 103: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 104: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 105: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 106: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 107: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -9119,152 +10318,171 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	29,  // 13: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	31,  // 14: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	32,  // 15: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	69,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	71,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	74,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
-	75,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	77,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	78,  // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	79,  // 22: muster.v1.Command.device:type_name -> muster.v1.Device
+	81,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	83,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	86,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
+	87,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	89,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	91,  // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	92,  // 22: muster.v1.Command.device:type_name -> muster.v1.Device
 	34,  // 23: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	35,  // 24: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
 	49,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
-	55,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
+	67,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
 	40,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
 	41,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
 	42,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
 	43,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
 	46,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	59,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
-	60,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	64,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	71,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
+	72,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	76,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	38,  // 35: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
 	45,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
 	51,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
 	52,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	53,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	56,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	44,  // 41: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	7,   // 42: muster.v1.Reply.error:type_name -> muster.v1.Error
-	10,  // 43: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	12,  // 44: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	6,   // 45: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	15,  // 46: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	17,  // 47: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	19,  // 48: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	6,   // 49: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	6,   // 50: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	6,   // 51: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	6,   // 52: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	6,   // 53: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	6,   // 54: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	6,   // 55: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	30,  // 56: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	6,   // 57: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	33,  // 58: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	70,  // 59: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	72,  // 60: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	6,   // 61: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	76,  // 62: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	6,   // 63: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	6,   // 64: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	6,   // 65: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	93,  // 66: muster.v1.Reply.push:type_name -> muster.v1.Push
-	36,  // 67: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	36,  // 68: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	50,  // 69: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	65,  // 70: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	36,  // 71: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	6,   // 72: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	36,  // 73: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	36,  // 74: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	47,  // 75: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	62,  // 76: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	61,  // 77: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	6,   // 78: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 79: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	6,   // 80: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	50,  // 81: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	50,  // 82: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	6,   // 83: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	57,  // 84: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	6,   // 85: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	1,   // 86: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	29,  // 87: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	9,   // 88: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	85,  // 89: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	30,  // 90: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	86,  // 91: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	80,  // 92: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	61,  // 93: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	85,  // 94: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	85,  // 95: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	25,  // 96: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	25,  // 97: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	25,  // 98: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	25,  // 99: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	25,  // 100: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	25,  // 101: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	25,  // 102: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	27,  // 103: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	25,  // 104: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	83,  // 105: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	7,   // 106: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	83,  // 107: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	39,  // 108: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	39,  // 109: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	37,  // 110: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	39,  // 111: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 112: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	48,  // 113: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	58,  // 114: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	65,  // 115: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	62,  // 116: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	66,  // 117: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	63,  // 118: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	66,  // 119: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	7,   // 120: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	68,  // 121: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	67,  // 122: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	39,  // 123: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 124: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	73,  // 125: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	73,  // 126: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	82,  // 127: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	81,  // 128: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 129: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 130: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 131: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 132: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 133: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	84,  // 134: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 135: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	85,  // 136: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 137: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 138: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	83,  // 139: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	83,  // 140: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	89,  // 141: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 142: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	85,  // 143: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	86,  // 144: muster.v1.Push.self:type_name -> muster.v1.Self
-	87,  // 145: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	88,  // 146: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	90,  // 147: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	91,  // 148: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	92,  // 149: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	80,  // 150: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	73,  // 151: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	66,  // 152: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	62,  // 153: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	54,  // 154: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	94,  // 155: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	94,  // 156: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	157, // [157:157] is the sub-list for method output_type
-	157, // [157:157] is the sub-list for method input_type
-	157, // [157:157] is the sub-list for extension type_name
-	155, // [155:157] is the sub-list for extension extendee
-	0,   // [0:155] is the sub-list for field type_name
+	65,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	68,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	53,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
+	56,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	59,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
+	62,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	44,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	7,   // 46: muster.v1.Reply.error:type_name -> muster.v1.Error
+	10,  // 47: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	12,  // 48: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	6,   // 49: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	15,  // 50: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	17,  // 51: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	19,  // 52: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	6,   // 53: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	6,   // 54: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	6,   // 55: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	6,   // 56: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	6,   // 57: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	6,   // 58: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	6,   // 59: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	30,  // 60: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	6,   // 61: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	33,  // 62: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	82,  // 63: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	84,  // 64: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	6,   // 65: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	88,  // 66: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	6,   // 67: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	6,   // 68: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	6,   // 69: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	106, // 70: muster.v1.Reply.push:type_name -> muster.v1.Push
+	36,  // 71: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	36,  // 72: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	50,  // 73: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	77,  // 74: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	36,  // 75: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	6,   // 76: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	36,  // 77: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	36,  // 78: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	47,  // 79: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	74,  // 80: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	73,  // 81: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	6,   // 82: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 83: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	6,   // 84: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	50,  // 85: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	50,  // 86: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	6,   // 87: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	69,  // 88: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	54,  // 89: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	57,  // 90: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	60,  // 91: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	63,  // 92: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	6,   // 93: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	1,   // 94: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	29,  // 95: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	9,   // 96: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	98,  // 97: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	30,  // 98: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	99,  // 99: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	93,  // 100: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	73,  // 101: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	98,  // 102: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	98,  // 103: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	25,  // 104: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	25,  // 105: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	25,  // 106: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	25,  // 107: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	25,  // 108: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	25,  // 109: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	25,  // 110: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	27,  // 111: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	25,  // 112: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	96,  // 113: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	7,   // 114: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	96,  // 115: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	39,  // 116: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	39,  // 117: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	37,  // 118: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	39,  // 119: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 120: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	48,  // 121: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	55,  // 122: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	64,  // 123: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	49,  // 124: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	70,  // 125: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	77,  // 126: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	74,  // 127: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	78,  // 128: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	75,  // 129: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	58,  // 130: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	78,  // 131: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 132: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	58,  // 133: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	80,  // 134: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	79,  // 135: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	55,  // 136: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	54,  // 137: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	39,  // 138: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 139: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	85,  // 140: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	85,  // 141: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	90,  // 142: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	95,  // 143: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	94,  // 144: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 145: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 146: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 147: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 148: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 149: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	97,  // 150: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 151: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	98,  // 152: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 153: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 154: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	96,  // 155: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	96,  // 156: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	102, // 157: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 158: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	98,  // 159: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	99,  // 160: muster.v1.Push.self:type_name -> muster.v1.Self
+	100, // 161: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	101, // 162: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	103, // 163: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	104, // 164: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	105, // 165: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	93,  // 166: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	85,  // 167: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	78,  // 168: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	74,  // 169: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	66,  // 170: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	58,  // 171: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	54,  // 172: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	61,  // 173: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	107, // 174: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	107, // 175: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	176, // [176:176] is the sub-list for method output_type
+	176, // [176:176] is the sub-list for method input_type
+	176, // [176:176] is the sub-list for extension type_name
+	174, // [174:176] is the sub-list for extension extendee
+	0,   // [0:174] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -9314,6 +10532,10 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Delete)(nil),
 		(*Command_Cast)(nil),
 		(*Command_Histories)(nil),
+		(*Command_React)(nil),
+		(*Command_Receipts)(nil),
+		(*Command_Append)(nil),
+		(*Command_Scheduled)(nil),
 		(*Command_RoomMute)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{
@@ -9360,6 +10582,10 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Delete)(nil),
 		(*Reply_Cast)(nil),
 		(*Reply_Histories)(nil),
+		(*Reply_React)(nil),
+		(*Reply_Receipts)(nil),
+		(*Reply_Append)(nil),
+		(*Reply_Scheduled)(nil),
 		(*Reply_RoomMute)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{}
@@ -9367,15 +10593,15 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[17].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[51].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[60].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[63].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[72].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   90,
+			NumMessages:   103,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

@@ -83,7 +83,7 @@ var humaErrors = sync.OnceFunc(func() { huma.NewError = newHumaError })
 // operations add the calls of one subject each.
 var operations = []func(*API){
 	(*API).users, (*API).acts, (*API).relations, (*API).lists, (*API).rooms, (*API).publishing,
-	(*API).contacts, (*API).outboxes, (*API).owned, (*API).lasting, (*API).conversing, (*API).events,
+	(*API).contacts, (*API).outboxes, (*API).owned, (*API).lasting, (*API).conversing, (*API).chatting, (*API).events,
 }
 
 // New makes the API.

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"muster/actors/link"
@@ -27,7 +28,8 @@ func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (las
 	if err := a.check(ctx, &from, c); err != nil {
 		return nil, err
 	}
-	for _, up := range request.Of(c).Asks(from, c) {
+	asks := request.Of(c).Asks(from, c)
+	for _, up := range append(request.Consents(from, c), asks...) {
 		switch last, err = a.call(ctx, up); {
 		case err != nil && from.Linearizable:
 			return nil, unconfirmed()
@@ -36,6 +38,9 @@ func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (las
 		}
 		if err := refusalOf(last); err != nil {
 			return nil, err
+		}
+		if !slices.Contains(asks, up) {
+			request.Consented(asks[0].GetAct(), last.GetAnswer())
 		}
 	}
 	return last, nil

@@ -59,10 +59,11 @@ type castRequest struct {
 
 type historyRequest struct {
 	LastingPath
-	After  uint64 `query:"after" doc:"What came after this offset, the oldest first"`
-	Before uint64 `query:"before" doc:"The messages before this offset"`
-	Limit  uint32 `query:"limit" maximum:"100" default:"50"`
-	Oldest bool   `query:"oldest" doc:"From the beginning"`
+	After   uint64 `query:"after" doc:"What came after this offset, the oldest first"`
+	Before  uint64 `query:"before" doc:"The messages before this offset"`
+	Limit   uint32 `query:"limit" maximum:"100" default:"50"`
+	ReplyTo uint64 `query:"reply_to" doc:"Only the replies to this message"`
+	Oldest  bool   `query:"oldest" doc:"From the beginning"`
 }
 
 type membersRequest struct {
@@ -196,7 +197,7 @@ func (a *API) cast(ctx context.Context, in *castRequest) (empty, error) {
 }
 
 func (a *API) history(ctx context.Context, in *historyRequest) (out reply[wire.HistoryReply, *wire.HistoryReply], err error) {
-	m := &wire.History{Room: in.Room, Before: in.Before, Limit: in.Limit}
+	m := &wire.History{Room: in.Room, Before: in.Before, Limit: in.Limit, ReplyTo: in.ReplyTo}
 	if in.After > 0 || in.Oldest {
 		m.After = &in.After
 	}

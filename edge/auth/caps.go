@@ -26,7 +26,7 @@ var protocol = sync.OnceValue(func() (names []string) {
 // themselves allow them, or the server for all tokens without caps.
 var rooms = []string{
 	"room.create", "room.join", "room.quit", "room.add", "room.remove", "room.set", "room.end", "room.mute",
-	"send", "edit", "delete", "cast",
+	"send", "edit", "delete", "cast", "react", "append", "scheduled",
 }
 
 // named reports that only its own name allows a method: it changes what others have.

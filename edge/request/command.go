@@ -115,12 +115,7 @@ func act[M any](name, http string, of func(*wire.Command) M, check func(Caller, 
 // room is a command for a room that lasts, which is given it and answers in the words of the protocol. id is what names the room, and the
 // client's id of what is to be done once, if there is one.
 func room[M any](name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, id func(Caller, M) (string, string)) *Command {
-	l := core(name, http, of, func(from Caller, m M) *Fault {
-		if !from.AnyUser() {
-			return NotUpgraded(name)
-		}
-		return check(from, m)
-	})
+	l := core(name, http, of, upgraded(name, check))
 	l.room = func(from Caller, c *wire.Command) string { room, _ := id(from, of(c)); return room }
 	ask := l.asks[0]
 	l.asks[0] = func(from Caller, c *wire.Command) *link.Up {
@@ -136,13 +131,29 @@ func room[M any](name, http string, of func(*wire.Command) M, check func(Caller,
 	return l
 }
 
+// upgraded is a check for what has to do with rooms that last.
+func upgraded[M any](name string, check func(Caller, M) *Fault) func(Caller, M) *Fault {
+	return func(from Caller, m M) *Fault {
+		if !from.AnyUser() {
+			return NotUpgraded(name)
+		}
+		return check(from, m)
+	}
+}
+
 // list is a command for the list of the caller's conversations.
 func list[M any](name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault) *Command {
-	l := core(name, http, of, check)
+	return core(name, http, of, upgraded(name, check)).orList(func(*wire.Command) bool { return true })
+}
+
+// orList has that list answer some requests instead.
+func (l *Command) orList(which func(*wire.Command) bool) *Command {
 	ask := l.asks[0]
 	l.asks[0] = func(from Caller, c *wire.Command) *link.Up {
 		up := ask(from, c)
-		up.GetAct().List = true
+		if a := up.GetAct(); which(c) {
+			a.Room, a.List = "", true
+		}
 		return up
 	}
 	return l

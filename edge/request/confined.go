@@ -32,7 +32,7 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 	switch m := c.Method.(type) {
 	case *wire.Command_Refresh, *wire.Command_Bye, *wire.Command_Ping, *wire.Command_Activity, *wire.Command_ClientState,
 		*wire.Command_Status, *wire.Command_Claim, *wire.Command_ClaimEnd, *wire.Command_Audience, *wire.Command_Block,
-		*wire.Command_Ack, *wire.Command_Device, *wire.Command_RoomLeave, *wire.Command_Conversations:
+		*wire.Command_Device, *wire.Command_RoomLeave, *wire.Command_Conversations:
 		return true
 	case *wire.Command_Connect:
 		return len(m.Connect.Watch) == 0 && !m.Connect.Contacts // its rooms are refused one by one
@@ -44,6 +44,10 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 		return o.Has(m.Typing.Room)
 	case *wire.Command_Conversation:
 		return o.Has(m.Conversation.Room)
+	case *wire.Command_Scheduled:
+		return o.Has(m.Scheduled.Room)
+	case *wire.Command_Ack:
+		return !slices.ContainsFunc(m.Ack.Rooms, func(at *wire.RoomAck) bool { return !o.Has(at.Room) })
 	case *wire.Command_Histories:
 		return !slices.ContainsFunc(m.Histories.Rooms, func(at *wire.RoomOffset) bool { return !o.Has(at.Room) })
 	}

@@ -7,9 +7,16 @@ import (
 	"muster/clients/wire"
 )
 
-// Consents is what the shards of users are asked before a client's command makes them members of a room. So the room
-// never waits, and all who come together are one entry of its log.
+// Consents is what the shards of users are asked before a client's command makes them members of a room, or a
+// command shows their receipts. So the room never waits, and all who come together are one entry of its log.
 func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
+	if (c.GetRead().GetOffset() != 0 || c.GetAck() != nil) && from.User != "" {
+		ask := &link.Ask{App: from.App, What: &link.Ask_Viewers{Viewers: from.User}}
+		return []*link.Up{{Shard: link.ShardOf(from.App, link.KindUser, from.User), Body: &link.Up_Ask{Ask: ask}}}
+	}
+	if from.Backend {
+		return nil
+	}
 	var users []string
 	switch m := c.Method.(type) {
 	case *wire.Command_RoomCreate:
@@ -32,4 +39,11 @@ func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
 		of[n].Users = append(of[n].Users, user)
 	}
 	return asks
+}
+
+// Consented adds one of the answers to the command.
+func Consented(act *link.Act, a *link.Answer) {
+	act.Unwilling = append(act.Unwilling, a.GetUnwilling()...)
+	act.Friends = append(act.Friends, a.GetFriends()...)
+	act.Viewers = a.GetViewers()
 }

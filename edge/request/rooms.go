@@ -128,6 +128,9 @@ func checkSend(from Caller, m *wire.Send) *Fault {
 	if bad := said(from, m); bad != nil {
 		return bad.In("send")
 	}
+	if m.Due != 0 && (from.User == "" || m.Open || m.Read != 0) {
+		return Bad("send.due: is for a user's message, without open and read")
+	}
 	if len(m.Mentions) > wire.MaxMentions {
 		return Bad("send.mentions: more than %d", wire.MaxMentions)
 	}
@@ -198,8 +201,8 @@ func body(from Caller, text string) *Fault {
 }
 
 func checkHistory(from Caller, m *wire.History) *Fault {
-	if m.After != nil && m.Before != 0 {
-		return Bad("history: after and before exclude each other")
+	if m.After != nil && m.Before|m.ReplyTo != 0 {
+		return Bad("history: after goes neither with before nor with reply_to")
 	}
 	return roomOrUser(from, m.Room, m.User).In("history")
 }

@@ -3,6 +3,7 @@ package request
 import (
 	"encoding/hex"
 	"fmt"
+	"slices"
 
 	"muster/clients/wire"
 )
@@ -134,6 +135,14 @@ func checkWindow(_ Caller, m *wire.RoomWindow) *Fault {
 func checkAck(_ Caller, m *wire.Ack) *Fault {
 	if _, ok := wire.ParseEpoch(m.Epoch); !ok {
 		return Bad("ack.epoch: " + wantEpoch)
+	}
+	switch {
+	case len(m.Rooms) > 0 && m.Outbox != 0:
+		return Bad("ack: want outbox or rooms, not both")
+	case len(m.Rooms) > wire.MaxRooms:
+		return Over("ack.rooms: more than %d", wire.MaxRooms)
+	case slices.ContainsFunc(m.Rooms, func(at *wire.RoomAck) bool { return !wire.ValidRoom(at.Room) }):
+		return Bad("ack.rooms: " + wantRoom)
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ const STORED = 200; // rooms
 
 /** A room that lasts and that the user belongs to, as it stands on all the user's devices. */
 export interface Conversation
-  extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large"> & wire.ConversationSettings>> {
+  extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked"> & wire.ConversationSettings>> {
   /** The other user, if the room is one that two have for themselves. */
   readonly user?: string | undefined;
   /** The last message, without its body: `preview` is what lists show. */
@@ -198,7 +198,7 @@ export class Conversations {
     if (offset <= shown.head) return;
     if (offset > shown.head + 1) return given ? this.#owe(room, shown.read) : undefined; // the log does not have them any more
     const now = { ...shown, head: offset };
-    if (!blank(entry)) now.at = at;
+    if (!blank(entry) && !entry.reacted) now.at = at;
     if (edits && edits === shown.last?.offset) now.last = { ...shown.last, preview, deleted };
     if (!edits && (entry.body !== undefined || deleted)) {
       now.last = { room, offset, from, at, count, preview, deleted };

@@ -1,5 +1,6 @@
 import type { Conversation } from "./conversations.js";
 import type { MusterError } from "./error.js";
+import type { Ticks } from "./receipts.js";
 import type { Message } from "./sending.js";
 import type { Connection } from "./session.js";
 import type { TypingEvent } from "./typing.js";
@@ -33,6 +34,8 @@ export interface MusterEvents {
   conversations: readonly Conversation[];
   /** What somebody else shows in a room that was entered: see {@link Muster#cast}. */
   cast: wire.CastPush;
+  /** The others have got more of a room, or read more. */
+  ticks: Ticks & { room: string };
   /** A relation changed, by either side or on another device. */
   contact: Contact;
   /** The answer to a ping of ours. */

@@ -32,3 +32,4 @@ export type { Connection } from "./session.js";
 export type { Contact, Presence, PresenceChange } from "./view.js";
 export type * as wire from "./wire.js";
 export type { RoomEvent, RoomOptions } from "./wishes.js";
+export type { Ticks } from "./receipts.js";

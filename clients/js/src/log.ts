@@ -1,4 +1,5 @@
 import type { Conn } from "./conn.js";
+import { amended, grown } from "./entries.js";
 import type { MusterError } from "./error.js";
 import type { Position } from "./outbox.js";
 import type { Room } from "./room.js";
@@ -13,13 +14,14 @@ const UNKNOWN_TARGET = 102;
 /** @internal Whether an entry stands for one that this user is not to know. */
 export const blank = (entry: wire.RoomMessage) => Object.keys(entry).every((key) => ["room", "offset", "at", "count"].includes(key));
 /** Those entries that a room shows: an edit changes another one. */
-const shown = (entries: wire.RoomMessage[]) => entries.filter((e) => !e.edits && !blank(e)).map((e) => ({ ...e, state: "sent" as const }));
+const shown = (entries: wire.RoomMessage[]) => entries.filter((e) => !e.edits && !e.reacted && !blank(e)).map((e) => ({ ...e, state: "sent" as const }));
 
 /** @internal Whom a {@link Log} serves. */
 export interface LogReader {
   conn(): Conn | null;
   message(entry: wire.RoomMessage): void;
   changed(room: Room): void;
+  page(page: wire.HistoryReply): void;
   /** What this user has written and the log does not have yet. */
   unsent(room: string, entries: readonly wire.RoomMessage[], last: number): Message[];
   /** A page did not come. */
@@ -46,6 +48,7 @@ export class Log {
   #bare = false; // it was entered, and has none of what was said before
   #older: Promise<boolean> | undefined;
   #ended = false;
+  #rereading = new Set<number>(); // messages that grow, of which a piece was missed
   #missed = false; // since the last page was asked for
 
   constructor(room: Room, after: Position | undefined, on: LogReader) {
@@ -80,6 +83,33 @@ export class Log {
     if (conn && this.#last !== undefined) void this.read(conn);
   }
 
+  /** Takes what this user has reacted, on whichever device. */
+  reacted({ offset, reactions }: wire.Reacted): void {
+    this.#change(offset, (m) => ({ ...m, reactions }));
+  }
+  /** Takes a piece of a message that grows. */
+  piece(piece: wire.AppendPush): void {
+    this.#change(piece.offset, (m) => {
+      const text = grown(m.text ?? "", piece);
+      if (m.open && text === undefined) void this.#reread(m.offset);
+      return m.open && text ? { ...m, text } : m;
+    });
+  }
+  /** If that fails the next piece tries again, and the end has all. */
+  async #reread(offset: number): Promise<void> {
+    if (this.#rereading.has(offset)) return;
+    this.#rereading.add(offset);
+    const one = { room: this.#room.id, after: offset - 1, limit: 1 };
+    const page = await this.#on.conn()?.call("history", one).catch(() => undefined);
+    this.#rereading.delete(offset);
+    const text = page?.messages?.find((m) => m.offset === offset)?.text;
+    if (text) this.#change(offset, (m) => (m.open ? { ...m, text } : m));
+  }
+  #change(offset: number, change: (m: wire.RoomMessage & Message) => wire.RoomMessage & Message): void {
+    this.#entries = this.#entries.map((m) => (m.offset === offset ? change(m) : m));
+    this.show();
+  }
+
   /** Takes how far the log goes: something may have been missed. */
   stands(epoch: string, head: number): void {
     if (this.#last !== undefined && (epoch !== this.#epoch || head > this.#last)) this.missed();
@@ -101,6 +131,7 @@ export class Log {
         const from = this.#last === undefined ? {} : { after: this.#last, limit: PAGE };
         const page = await conn.call("history", { room: this.#room.id, ...from });
         if (this.#reading !== conn) return;
+        this.#on.page(page);
         more = this.#page(page) || this.#missed;
       }
       this.#reading = undefined;
@@ -141,7 +172,7 @@ export class Log {
       this.#ahead.delete(offset);
       if (offset === end + 1) end = entries.push(entry) && offset;
     }
-    this.#give(entries, end);
+    this.#give(entries, end, to);
     return !this.#ended && end > last && ((more && !first) || end < this.#head);
   }
   /** What came after an offset was lost, and others stand there now. False: nothing of it had been given. */
@@ -178,12 +209,13 @@ export class Log {
     return more;
   }
 
-  #give(entries: wire.RoomMessage[], last = entries.at(-1)?.offset ?? 0): void {
+  /** Gives entries: up to `read` they are of a page, and the others were pushed. */
+  #give(entries: wire.RoomMessage[], last = entries.at(-1)?.offset ?? 0, read = 0): void {
     const room = this.#room;
     this.#last = last;
     if (this.#most) this.#entries = [...this.#entries, ...shown(entries)];
-    for (const { edits, body, deleted, edited_at } of entries) {
-      if (edits) this.#entries = this.#entries.map((m) => (m.offset === edits ? { ...m, body, deleted, edited_at } : m));
+    for (const e of entries) {
+      if (e.edits || e.reacted || e.reply_to) this.#entries = this.#entries.map((m) => amended(m, e, e.offset > read));
     }
     if (this.#entries.length > this.#most) {
       this.#entries = this.#entries.slice(-this.#most);

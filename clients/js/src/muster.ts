@@ -4,11 +4,13 @@ import { type Conversation, Conversations } from "./conversations.js";
 import { MusterError, asError } from "./error.js";
 import { type MusterEvents, Target } from "./events.js";
 import { compare } from "./frame.js";
+import { grow } from "./growing.js";
 import { blank } from "./log.js";
 import { once } from "./once.js";
 import type { CreateOptions, MusterOptions, PublishOptions, SendOptions } from "./options.js";
 import { Outbox, positionIn } from "./outbox.js";
 import { hidden, listen } from "./page.js";
+import { Receipts, type Ticks } from "./receipts.js";
 import { listContacts, setBlocks } from "./relations.js";
 import type { Room } from "./room.js";
 import { type Message, Sending } from "./sending.js";
@@ -37,13 +39,19 @@ export class Muster extends Target<MusterEvents> {
     if (event === "leave") this.#typists.end(detail.user);
     this.#emit(event, detail);
   });
+  #receipts = new Receipts(
+    () => this.#session.conn,
+    (room, ticks) => this.#emit("ticks", { room, ...ticks }),
+  );
   #wishes = new Wishes(this.#view, {
     conn: () => this.#session.conn,
     room: (event) => this.#emit("room", event),
     message: (entry) => {
       this.#conversations.said(entry, true);
+      if (entry.body !== undefined) this.#receipts.got(entry.room, entry.offset);
       if (!blank(entry)) this.#emit("message", entry);
     },
+    page: (page) => this.#receipts.stands(page),
     unsent: (...of) => this.#sending.after(...of),
     changed: ({ id, messages }) => this.#emit("messages", { room: id, messages }),
     error: (error) => this.#error(error),
@@ -88,7 +96,10 @@ export class Muster extends Target<MusterEvents> {
       conn: () => this.#session.conn,
       user: () => this.user,
       changed: () => this.#emit("conversations", this.conversations),
-      stands: (c) => this.#wishes.stands(c),
+      stands: (c) => {
+        this.#receipts.stands(c);
+        this.#wishes.stands(c);
+      },
       follow: (room, after) => this.#wishes.follow(room, after),
       unfollow: (room) => this.#wishes.unfollow(room),
       error: (error) => this.#error(error),
@@ -303,6 +314,7 @@ export class Muster extends Target<MusterEvents> {
    */
   send(to: string | { user: string }, body: unknown, { client_id, ...how }: SendOptions = {}): Promise<wire.SendReply> {
     this.#input();
+    if (how.due) return once(this.#session, "send", { ...place(to), body, ...how }, { client_id }); // not shown yet
     return this.#sending.send({ ...place(to), body, ...how }, client_id);
   }
   /** Takes back a message that is not stored yet, or forgets one that has failed. */
@@ -316,6 +328,25 @@ export class Muster extends Target<MusterEvents> {
   /** Takes back what a message says. Its author can, and who moderates the room. */
   delete({ room, offset = 0 }: Pick<Message, "room" | "offset">): Promise<wire.SendReply> {
     return once(this.#session, "delete", { room, offset }, {});
+  }
+  /** Sends a message whose `text` grows by each piece, such as the answer of a model. Resolves when it has ended. */
+  async stream(
+    to: string | { user: string },
+    body: unknown,
+    pieces: AsyncIterable<string> | Iterable<string>,
+    how: SendOptions = {},
+  ): Promise<wire.SendReply> {
+    const sent = await this.send(to, body, { ...how, open: true });
+    await grow(this.#session, { ...place(to), offset: sent.offset ?? 0 }, pieces);
+    return sent;
+  }
+  /** Puts a reaction of this user on a message, such as an emoji, or takes it away. */
+  react({ room, offset = 0 }: Pick<Message, "room" | "offset">, key: string, on = true): Promise<wire.Reacted> {
+    return once(this.#session, "react", { room, offset, key, end: !on }, {});
+  }
+  /** How far the others are in a room that is entered or in the list; undefined if it has no receipts. */
+  ticks(room: string): Ticks | undefined {
+    return this.#receipts.get(room);
   }
   /** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
   cast(to: string | { user: string }, body: unknown, how: Pick<wire.Cast, "key" | "to"> = {}): void {
@@ -431,6 +462,7 @@ export class Muster extends Target<MusterEvents> {
           this.#unlisten.abort();
           this.#outbox?.stop();
           this.#sending.end();
+          this.#receipts.clear();
           this.#conversations.end();
           this.#tab.release();
         },
@@ -481,6 +513,7 @@ export class Muster extends Target<MusterEvents> {
     if (reply.user !== this.user) {
       this.me = null;
       this.#claims.clear();
+      this.#receipts.clear();
       if (this.user) this.#conversations.clear();
     }
     if (!reply.resumed) this.#claims.lose();
@@ -525,10 +558,13 @@ export class Muster extends Target<MusterEvents> {
     if (push.room) this.#wishes.push(push.room);
     for (const entry of push.messages ?? []) {
       this.#conversations.said(entry);
-      this.#wishes.said(entry);
+      this.#wishes.log(entry.room)?.push(entry);
     }
     for (const c of push.conversations ?? []) this.#conversations.push(c);
-    for (const room of push.missed ?? []) this.#wishes.missed(room);
+    for (const room of push.missed ?? []) this.#wishes.log(room)?.missed();
+    for (const ticks of push.ticks ?? []) this.#receipts.push(ticks);
+    for (const own of push.reacted ?? []) this.#wishes.log(own.room)?.reacted(own);
+    for (const piece of push.append ?? []) this.#wishes.log(piece.room)?.piece(piece);
     for (const room of push.expelled ?? []) this.#wishes.again(room);
     for (const cast of push.cast ?? []) this.#emit("cast", cast);
   }

@@ -7,8 +7,9 @@ import { messageId } from "./tab.js";
 
 const OUTBOX_FULL = 127;
 
-/** The commands with a client_id, for which the same one is the same thing, and delete, which may come twice. */
-type Stored = "publish" | "send" | "edit" | "delete" | "room.create";
+/** The commands with a client_id, for which the same one is the same thing, and those that may come twice. */
+type Stored = "publish" | "send" | "edit" | "room.create" | "delete" | "react" | "append";
+const WITHOUT_ID: Stored[] = ["delete", "react", "append"];
 
 /**
  * @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one id, on new sockets
@@ -27,7 +28,7 @@ export async function once<M extends Stored>(
       while (!session.conn) await session.up();
       signal?.throwIfAborted();
       id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
-      return await abortable(session.conn.call(method, (method === "delete" ? params : { ...params, client_id: id }) as Params<M>), signal);
+      return await abortable(session.conn.call(method, (WITHOUT_ID.includes(method) ? params : { ...params, client_id: id }) as Params<M>), signal);
     } catch (thrown) {
       const error = asError(thrown);
       if (error.name === "UNREADABLE") unreadable++; // perhaps for another one that was on the way

@@ -22,7 +22,7 @@ export interface RoomOptions extends Omit<wire.RoomEnter, "room"> {
 }
 
 /** @internal */
-export interface Wisher extends Pick<LogReader, "conn" | "message" | "changed" | "unsent"> {
+export interface Wisher extends Pick<LogReader, "conn" | "message" | "changed" | "unsent" | "page"> {
   room(event: RoomEvent): void;
   error(error: unknown): void;
 }
@@ -201,13 +201,10 @@ export class Wishes {
     const room = this.#rooms.get(push.room);
     const change = room?.apply(push);
     if (room && change) this.#on.room({ room: room.id, ...change, count: room.count });
-    if (push.all) this.missed(push.room); // it has moved: what was written last may not have been told
+    if (push.all) this.log(push.room)?.missed(); // it has moved: what was written last may not have been told
   }
-  missed(room: string): void {
-    this.#logs.get(room)?.missed();
-  }
-  said(entry: wire.RoomMessage): void {
-    this.#logs.get(entry.room)?.push(entry);
+  log(room = ""): Log | undefined {
+    return this.#logs.get(room);
   }
   /** This user may not be in a room any more: the server is to say. */
   again(room: string): void {

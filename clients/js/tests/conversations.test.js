@@ -358,3 +358,21 @@ test("the log of a large room is not read for the list", async () => {
   await turn();
   assert.deepEqual([short(m.conversations), s.of("history")], [["a 1+0 hi"], []]);
 });
+
+test("what has come is acked once a second, again when the room has lost that; ticks only rise", async () => {
+  const talks = new Talks();
+  talks.join("team:a");
+  const stands = (acked) => ({ conversations: [{ ...talks.stands("team:a"), ticks: {}, acked }] });
+  const m = listener();
+  const s = await up(m, { conversations: stands(1) });
+  for (const text of "abc") {
+    s.say(talks.say("team:a", "bob", text));
+    await pass(10);
+  }
+  await pass(3_000);
+  s.say({ push: { ticks: [{ room: "team:a", delivered: 4, read: 2 }] } });
+  s.say({ push: stands(2) });
+  await pass(1_000);
+  assert.deepEqual(s.of("ack").map((c) => c.ack.rooms[0].offset), [2, 4, 4]);
+  assert.deepEqual(m.ticks("team:a"), { delivered: 4, read: 2 });
+});

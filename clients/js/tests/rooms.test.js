@@ -268,3 +268,51 @@ test("what is cast is sent, and told", async () => {
   await turn();
   assert.deepEqual([s.of("cast").map((c) => c.cast), shown], [[{ room: ROOM, body: 1, key: "cursor" }], [2]]);
 });
+
+/** A client in a room with one message, which has these fields, too. */
+async function withMessage(fields) {
+  const hall = new Hall();
+  Object.assign(hall.say(1).push.messages[0], fields);
+  const m = listener();
+  const room = m.enter(ROOM);
+  const s = await up(m, entered);
+  await hall.answer(s);
+  return { hall, m, room, s };
+}
+
+test("reactions and replies are shown with their message", async () => {
+  const { room, s } = await withMessage({ reactions: [{ key: "a", count: 1, mine: true }] });
+  const reacted = [{ offset: 1, reactions: [{ key: "a", count: 2 }, { key: "b", count: 1 }] }];
+  const reply = { room: ROOM, offset: 3, at: 9, body: 1, reply_to: 1, reply_number: 1 };
+  s.say({ push: { messages: [{ room: ROOM, offset: 2, at: 9, reacted }, reply] } });
+  await turn();
+  assert.deepEqual(room.messages.map((m) => [m.offset, m.replies]), [[1, 1], [3, undefined]]);
+  assert.deepEqual(room.messages[0].reactions, [{ key: "a", count: 2, mine: true }, { key: "b", count: 1 }]);
+  s.say({ push: { reacted: [{ room: ROOM, offset: 1, reactions: [{ key: "a", count: 1 }] }] } });
+  await turn();
+  assert.deepEqual(room.messages[0].reactions, [{ key: "a", count: 1 }]);
+});
+
+test("a message grows by its pieces, and is read again after a gap", async () => {
+  const { hall, room, s } = await withMessage({ open: true, text: "Zoë" });
+  const piece = (at, text) => s.say({ push: { append: [{ room: ROOM, offset: 1, at, text }] } });
+  piece(2, "ë");
+  piece(4, " is");
+  await turn();
+  assert.equal(room.messages[0].text, "Zoë is");
+  hall.entries[0].text = "Zoë is not here";
+  piece(11, " here");
+  await hall.answer(s);
+  assert.equal(room.messages[0].text, "Zoë is not here");
+});
+
+test("stream joins the pieces that wait, and splits no character", async () => {
+  const { m, s } = await withMessage();
+  const done = m.stream(ROOM, {}, ["ë\ud83d", "\ude00", "b", "c"]);
+  for (const method of ["send", "append", "append", "append"]) {
+    await turn();
+    s.say({ id: s.of(method).at(-1).id, [method]: { offset: 2 } });
+  }
+  await done;
+  assert.deepEqual(s.of("append").map(({ append }) => [append.at, append.text ?? append.end]), [[0, "ë"], [2, "😀bc"], [8, true]]);
+});

@@ -2274,8 +2274,6 @@ paths:
                     type: integer
                 required:
                   - room
-                  - epoch
-                  - head
                 type: object
           description: OK
         default:
@@ -2524,8 +2522,6 @@ paths:
                     type: integer
                 required:
                   - room
-                  - epoch
-                  - head
                 type: object
           description: OK
         default:
@@ -2735,8 +2731,6 @@ paths:
                     type: integer
                 required:
                   - room
-                  - epoch
-                  - head
                 type: object
           description: OK
         default:
@@ -2958,8 +2952,6 @@ paths:
                     type: integer
                 required:
                   - room
-                  - epoch
-                  - head
                 type: object
           description: OK
         default:
@@ -3247,8 +3239,6 @@ paths:
                     type: integer
                 required:
                   - room
-                  - epoch
-                  - head
                 type: object
           description: OK
         default:
@@ -3314,6 +3304,8 @@ paths:
                   items:
                     type: string
                   type: array
+              required:
+                - users
               type: object
         required: true
       responses:
@@ -3489,8 +3481,6 @@ paths:
                     type: integer
                 required:
                   - room
-                  - epoch
-                  - head
                 type: object
           description: OK
         default:
@@ -3566,6 +3556,15 @@ paths:
             default: 50
             format: int32
             maximum: 100
+            minimum: 0
+            type: integer
+        - description: Only the replies to this message
+          explode: false
+          in: query
+          name: reply_to
+          schema:
+            description: Only the replies to this message
+            format: int64
             minimum: 0
             type: integer
         - description: From the beginning
@@ -3749,13 +3748,75 @@ paths:
                         offset:
                           description: "Its place in the log. Offsets are dense: whoever sees one that is more than the last + 1 has missed something, and asks history."
                           type: integer
+                        open:
+                          description: It still grows.
+                          type: boolean
                         preview:
                           description: What it shows in lists.
                           type: string
+                        reacted:
+                          description: "Not a message: the reactions of these messages have changed."
+                          items:
+                            additionalProperties: true
+                            description: Reacted is all reactions that a message has.
+                            properties:
+                              offset:
+                                description: The message.
+                                type: integer
+                              reactions:
+                                items:
+                                  additionalProperties: true
+                                  description: Reaction is how many members have put one key on a message.
+                                  properties:
+                                    count:
+                                      type: integer
+                                    key:
+                                      type: string
+                                    mine:
+                                      description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+                                      type: boolean
+                                  required:
+                                    - key
+                                    - count
+                                  type: object
+                                type: array
+                              room:
+                                description: Absent inside an entry.
+                                type: string
+                            required:
+                              - offset
+                            type: object
+                          type: array
+                        reactions:
+                          items:
+                            additionalProperties: true
+                            description: Reaction is how many members have put one key on a message.
+                            properties:
+                              count:
+                                type: integer
+                              key:
+                                type: string
+                              mine:
+                                description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+                                type: boolean
+                            required:
+                              - key
+                              - count
+                            type: object
+                          type: array
+                        replies:
+                          description: How many replies it has had.
+                          type: integer
+                        reply_number:
+                          description: "With reply_to: how many replies that one has had, with this one."
+                          type: integer
                         reply_to:
                           description: As given with send.
                           type: integer
                         room:
+                          type: string
+                        text:
+                          description: What was added by append. When it ends an entry with edits has all of it.
                           type: string
                       required:
                         - room
@@ -3768,6 +3829,19 @@ paths:
                     type: boolean
                   room:
                     type: string
+                  ticks:
+                    additionalProperties: true
+                    description: Present for a member of a room that has receipts.
+                    properties:
+                      delivered:
+                        description: A device of each has got all up to here.
+                        type: integer
+                      read:
+                        description: Each has read all up to here.
+                        type: integer
+                      room:
+                        type: string
+                    type: object
                   to:
                     type: integer
                 required:
@@ -3837,11 +3911,17 @@ paths:
                 client_id:
                   description: A UUIDv7 or ULID with the server's time, made when it is first sent. The same id again within 24 h is the same message; one older than 24 h, or more than 10 min ahead, is refused with ID_EXPIRED.
                   type: string
+                due:
+                  description: "When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled."
+                  type: integer
                 mentions:
                   description: "Members whom it is for above all; at most 50. Who is none is left out. \"room\" stands for all members: in a room of up to 100 everybody may say it, in a larger one its moderators."
                   items:
                     type: string
                   type: array
+                open:
+                  description: It has a text beside its body, which grows by append. A room has at most 32 such at a time.
+                  type: boolean
                 preview:
                   description: What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
                   type: string
@@ -3873,11 +3953,9 @@ paths:
                     description: Of the room's log.
                     type: string
                   offset:
-                    description: Where in the log it stands.
+                    description: Where in the log it stands; absent for one that is due later.
                     type: integer
                 required:
-                  - epoch
-                  - offset
                   - at
                 type: object
           description: OK
@@ -3957,11 +4035,9 @@ paths:
                     description: Of the room's log.
                     type: string
                   offset:
-                    description: Where in the log it stands.
+                    description: Where in the log it stands; absent for one that is due later.
                     type: integer
                 required:
-                  - epoch
-                  - offset
                   - at
                 type: object
           description: OK
@@ -4059,11 +4135,9 @@ paths:
                     description: Of the room's log.
                     type: string
                   offset:
-                    description: Where in the log it stands.
+                    description: Where in the log it stands; absent for one that is due later.
                     type: integer
                 required:
-                  - epoch
-                  - offset
                   - at
                 type: object
           description: OK
@@ -4076,6 +4150,277 @@ paths:
       security:
         - key: []
       summary: Give a message another body
+      tags:
+        - rooms that last
+  /v1/rooms/{room}/messages/{offset}/append:
+    post:
+      operationId: append
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+        - description: Its place in the log
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: Its place in the log
+            format: int64
+            minimum: 1
+            type: integer
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: Append adds a piece to the text of a message that was sent with open. Its author can, and the application.
+              properties:
+                at:
+                  description: How many bytes of UTF-8 stand before the piece. What is there already is skipped, so a piece may be sent again; one that would leave a gap is refused with CONFLICT.
+                  type: integer
+                end:
+                  description: It is the last piece. Else the message ends 60 s after the last one.
+                  type: boolean
+                text:
+                  description: The whole text has at most 64 KiB.
+                  type: string
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties: true
+                properties:
+                  length:
+                    description: "How many bytes are stored for good: the at of the next piece."
+                    type: integer
+                type: object
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Add a piece to a message that grows
+      tags:
+        - rooms that last
+  /v1/rooms/{room}/messages/{offset}/reactions:
+    post:
+      operationId: react
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+        - description: Its place in the log
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: Its place in the log
+            format: int64
+            minimum: 1
+            type: integer
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: React puts a reaction of this user on a message, or takes it away. A member has one for each key.
+              properties:
+                end:
+                  description: Take it away.
+                  type: boolean
+                key:
+                  description: Such as an emoji; 1 to 32 bytes. A message has at most 50 different ones.
+                  type: string
+              required:
+                - key
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties: true
+                description: Reacted is all reactions that a message has.
+                properties:
+                  offset:
+                    description: The message.
+                    type: integer
+                  reactions:
+                    items:
+                      additionalProperties: true
+                      description: Reaction is how many members have put one key on a message.
+                      properties:
+                        count:
+                          type: integer
+                        key:
+                          type: string
+                        mine:
+                          description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+                          type: boolean
+                      required:
+                        - key
+                        - count
+                      type: object
+                    type: array
+                  room:
+                    description: Absent inside an entry.
+                    type: string
+                required:
+                  - offset
+                type: object
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Put a user's reaction on a message, or end it
+      tags:
+        - rooms that last
+  /v1/rooms/{room}/messages/{offset}/receipts:
+    get:
+      operationId: receipts
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+        - description: Its place in the log
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: Its place in the log
+            format: int64
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties: true
+                properties:
+                  delivered:
+                    description: Those who have got it and not read it.
+                    items:
+                      type: string
+                    type: array
+                  read:
+                    items:
+                      type: string
+                    type: array
+                type: object
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Who has got a message, and read it
       tags:
         - rooms that last
   /v1/rooms/{room}/quit:
@@ -4193,6 +4538,9 @@ paths:
                 additionalProperties: true
                 description: "Conversation is a room that lasts, as one of its members sees it. In a push what is absent has not changed: there is epoch with all that comes from the room, or settings, or both."
                 properties:
+                  acked:
+                    description: "With ticks: how far the room knows that this user has got it. Say more by ack."
+                    type: integer
                   at:
                     description: When something was said last, or the room was made.
                     type: integer
@@ -4328,13 +4676,75 @@ paths:
                       offset:
                         description: "Its place in the log. Offsets are dense: whoever sees one that is more than the last + 1 has missed something, and asks history."
                         type: integer
+                      open:
+                        description: It still grows.
+                        type: boolean
                       preview:
                         description: What it shows in lists.
                         type: string
+                      reacted:
+                        description: "Not a message: the reactions of these messages have changed."
+                        items:
+                          additionalProperties: true
+                          description: Reacted is all reactions that a message has.
+                          properties:
+                            offset:
+                              description: The message.
+                              type: integer
+                            reactions:
+                              items:
+                                additionalProperties: true
+                                description: Reaction is how many members have put one key on a message.
+                                properties:
+                                  count:
+                                    type: integer
+                                  key:
+                                    type: string
+                                  mine:
+                                    description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+                                    type: boolean
+                                required:
+                                  - key
+                                  - count
+                                type: object
+                              type: array
+                            room:
+                              description: Absent inside an entry.
+                              type: string
+                          required:
+                            - offset
+                          type: object
+                        type: array
+                      reactions:
+                        items:
+                          additionalProperties: true
+                          description: Reaction is how many members have put one key on a message.
+                          properties:
+                            count:
+                              type: integer
+                            key:
+                              type: string
+                            mine:
+                              description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+                              type: boolean
+                          required:
+                            - key
+                            - count
+                          type: object
+                        type: array
+                      replies:
+                        description: How many replies it has had.
+                        type: integer
+                      reply_number:
+                        description: "With reply_to: how many replies that one has had, with this one."
+                        type: integer
                       reply_to:
                         description: As given with send.
                         type: integer
                       room:
+                        type: string
+                      text:
+                        description: What was added by append. When it ends an entry with edits has all of it.
                         type: string
                     required:
                       - room
@@ -4362,6 +4772,19 @@ paths:
                       muted_until:
                         description: Until when the user does not want to be disturbed by it.
                         type: integer
+                    type: object
+                  ticks:
+                    additionalProperties: true
+                    description: Present if the room has receipts.
+                    properties:
+                      delivered:
+                        description: A device of each has got all up to here.
+                        type: integer
+                      read:
+                        description: Each has read all up to here.
+                        type: integer
+                      room:
+                        type: string
                     type: object
                   unread:
                     description: How many messages of others lie behind that.
@@ -5028,6 +5451,9 @@ paths:
                       additionalProperties: true
                       description: "Conversation is a room that lasts, as one of its members sees it. In a push what is absent has not changed: there is epoch with all that comes from the room, or settings, or both."
                       properties:
+                        acked:
+                          description: "With ticks: how far the room knows that this user has got it. Say more by ack."
+                          type: integer
                         at:
                           description: When something was said last, or the room was made.
                           type: integer
@@ -5163,13 +5589,75 @@ paths:
                             offset:
                               description: "Its place in the log. Offsets are dense: whoever sees one that is more than the last + 1 has missed something, and asks history."
                               type: integer
+                            open:
+                              description: It still grows.
+                              type: boolean
                             preview:
                               description: What it shows in lists.
                               type: string
+                            reacted:
+                              description: "Not a message: the reactions of these messages have changed."
+                              items:
+                                additionalProperties: true
+                                description: Reacted is all reactions that a message has.
+                                properties:
+                                  offset:
+                                    description: The message.
+                                    type: integer
+                                  reactions:
+                                    items:
+                                      additionalProperties: true
+                                      description: Reaction is how many members have put one key on a message.
+                                      properties:
+                                        count:
+                                          type: integer
+                                        key:
+                                          type: string
+                                        mine:
+                                          description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+                                          type: boolean
+                                      required:
+                                        - key
+                                        - count
+                                      type: object
+                                    type: array
+                                  room:
+                                    description: Absent inside an entry.
+                                    type: string
+                                required:
+                                  - offset
+                                type: object
+                              type: array
+                            reactions:
+                              items:
+                                additionalProperties: true
+                                description: Reaction is how many members have put one key on a message.
+                                properties:
+                                  count:
+                                    type: integer
+                                  key:
+                                    type: string
+                                  mine:
+                                    description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+                                    type: boolean
+                                required:
+                                  - key
+                                  - count
+                                type: object
+                              type: array
+                            replies:
+                              description: How many replies it has had.
+                              type: integer
+                            reply_number:
+                              description: "With reply_to: how many replies that one has had, with this one."
+                              type: integer
                             reply_to:
                               description: As given with send.
                               type: integer
                             room:
+                              type: string
+                            text:
+                              description: What was added by append. When it ends an entry with edits has all of it.
                               type: string
                           required:
                             - room
@@ -5197,6 +5685,19 @@ paths:
                             muted_until:
                               description: Until when the user does not want to be disturbed by it.
                               type: integer
+                          type: object
+                        ticks:
+                          additionalProperties: true
+                          description: Present if the room has receipts.
+                          properties:
+                            delivered:
+                              description: A device of each has got all up to here.
+                              type: integer
+                            read:
+                              description: Each has read all up to here.
+                              type: integer
+                            room:
+                              type: string
                           type: object
                         unread:
                           description: How many messages of others lie behind that.
@@ -5677,6 +6178,235 @@ paths:
       summary: Revoke tokens of a user
       tags:
         - user
+  /v1/users/{id}/scheduled:
+    get:
+      operationId: list-scheduled
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user: printable text of up to 128 bytes, / as %2F"
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user: printable text of up to 128 bytes, / as %2F"
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties: true
+                properties:
+                  messages:
+                    description: The earliest first.
+                    items:
+                      additionalProperties: true
+                      description: ScheduledMessage is a message for later.
+                      properties:
+                        failed:
+                          description: Why the room has refused it when it was due.
+                          type: string
+                        send:
+                          additionalProperties: true
+                          description: Send writes a message into a room. The answer says that it is stored for good.
+                          properties:
+                            body:
+                              description: A JSON value of at most 16 KiB.
+                            client_id:
+                              description: A UUIDv7 or ULID with the server's time, made when it is first sent. The same id again within 24 h is the same message; one older than 24 h, or more than 10 min ahead, is refused with ID_EXPIRED.
+                              type: string
+                            due:
+                              description: "When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled."
+                              type: integer
+                            mentions:
+                              description: "Members whom it is for above all; at most 50. Who is none is left out. \"room\" stands for all members: in a room of up to 100 everybody may say it, in a larger one its moderators."
+                              items:
+                                type: string
+                              type: array
+                            open:
+                              description: It has a text beside its body, which grows by append. A room has at most 32 such at a time.
+                              type: boolean
+                            preview:
+                              description: What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
+                              type: string
+                            read:
+                              description: "The last entry that was shown when this was written: as by read."
+                              type: integer
+                            reply_to:
+                              description: The offset of the message that this one answers.
+                              type: integer
+                            room:
+                              type: string
+                            user:
+                              description: "Instead of room: the room that this user and the other have for themselves. It is made with the first message."
+                              type: string
+                          required:
+                            - room
+                            - client_id
+                            - body
+                          type: object
+                      required:
+                        - send
+                      type: object
+                    type: array
+                type: object
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: A user's messages for later
+      tags:
+        - rooms that last
+    post:
+      operationId: scheduled
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user: printable text of up to 128 bytes, / as %2F"
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user: printable text of up to 128 bytes, / as %2F"
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: Scheduled lists what this user has sent with due and has not appeared. With client_id it changes one first.
+              properties:
+                body:
+                  description: Another body, …
+                cancel:
+                  description: It is not to appear.
+                  type: boolean
+                client_id:
+                  description: As given with send.
+                  type: string
+                due:
+                  description: Another time. One that has failed is tried again then.
+                  type: integer
+                preview:
+                  description: … and its preview.
+                  type: string
+                room:
+                  description: Only those for this room; needed with client_id.
+                  type: string
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties: true
+                properties:
+                  messages:
+                    description: The earliest first.
+                    items:
+                      additionalProperties: true
+                      description: ScheduledMessage is a message for later.
+                      properties:
+                        failed:
+                          description: Why the room has refused it when it was due.
+                          type: string
+                        send:
+                          additionalProperties: true
+                          description: Send writes a message into a room. The answer says that it is stored for good.
+                          properties:
+                            body:
+                              description: A JSON value of at most 16 KiB.
+                            client_id:
+                              description: A UUIDv7 or ULID with the server's time, made when it is first sent. The same id again within 24 h is the same message; one older than 24 h, or more than 10 min ahead, is refused with ID_EXPIRED.
+                              type: string
+                            due:
+                              description: "When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled."
+                              type: integer
+                            mentions:
+                              description: "Members whom it is for above all; at most 50. Who is none is left out. \"room\" stands for all members: in a room of up to 100 everybody may say it, in a larger one its moderators."
+                              items:
+                                type: string
+                              type: array
+                            open:
+                              description: It has a text beside its body, which grows by append. A room has at most 32 such at a time.
+                              type: boolean
+                            preview:
+                              description: What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
+                              type: string
+                            read:
+                              description: "The last entry that was shown when this was written: as by read."
+                              type: integer
+                            reply_to:
+                              description: The offset of the message that this one answers.
+                              type: integer
+                            room:
+                              type: string
+                            user:
+                              description: "Instead of room: the room that this user and the other have for themselves. It is made with the first message."
+                              type: string
+                          required:
+                            - room
+                            - client_id
+                            - body
+                          type: object
+                      required:
+                        - send
+                      type: object
+                    type: array
+                type: object
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Change or cancel a message for later
+      tags:
+        - rooms that last
   /v1/users/{id}/status:
     post:
       description: The status is the claim "manual". Any state but invisible makes an invisible user visible again.

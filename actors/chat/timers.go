@@ -1,0 +1,65 @@
+package chat
+
+import "time"
+
+// due does all that has waited for this time.
+func (s *step) due() {
+	switch {
+	case s.head.Due == 0 || s.now < s.head.Due:
+	case s.head.Ended != 0:
+		s.letGo()
+		return
+	default:
+		s.wakeAt(s.trim(trimAtOnce))
+		s.tellAll()
+		s.put(headRow(), &s.head)
+		return // the rows still show what was trimmed: all else is for the next step
+	}
+	if s.marksDue != 0 && s.marksDue <= s.now {
+		s.tellTicks()
+	}
+	s.tellReactions(nil)
+	s.endSilent()
+}
+
+// wakeAt has the log trimmed, and members told, at a time that is yet to come; 0: there is nothing to wait for.
+func (s *step) wakeAt(at int64) { s.head.Due = at }
+
+// earlier is the earlier of two times; 0 is never.
+func earlier(a, b int64) int64 {
+	if a == 0 || b != 0 && b < a {
+		return b
+	}
+	return a
+}
+
+// setAlarm has the shard wake the room for the earliest of its stored times, on whichever node.
+func (s *step) setAlarm() {
+	next := s.head.Due
+	if len(s.head.Reacted) > 0 {
+		next = earlier(next, s.head.ReactedAt+tellEvery)
+	}
+	for _, g := range s.head.Growing {
+		next = earlier(next, g.Ends)
+	}
+	if next != 0 {
+		next = max(next, s.now+1)
+	}
+	rings := next == s.now+1 && s.head.Alarm != 0 && s.head.Alarm <= s.now && !s.in.Due // and must not be put off
+	if next == s.head.Alarm || rings || len(s.out.Puts) == 0 && !s.in.Due {
+		return
+	}
+	s.out.NotDue, s.out.Due, s.head.Alarm = s.head.Alarm, next, next
+	if s.made() || s.head.Ended != 0 {
+		s.put(headRow(), &s.head)
+	}
+}
+
+// Deadline implements Actor. What people wait for is on time; the alarm alone may be two seconds late.
+func (r *Room) Deadline() (time.Time, bool) {
+	at := earlier(r.last.Add(stay).UnixMilli()+1, r.marksDue)
+	if len(r.head.Reacted) > 0 {
+		at = earlier(at, r.head.ReactedAt+tellEvery)
+	}
+	return time.UnixMilli(at), true
+}

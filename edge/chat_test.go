@@ -1,0 +1,148 @@
+package edge_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// chatting runs a story in the room x:1, where ann has said something as entry 2.
+func chatting(t *testing.T, story func(t *testing.T, w *world, ann, bob, cat *client)) {
+	talking(t, func(t *testing.T, w *world) {
+		w.backend(`"room.create":{"room":"x:1","members":["ann","bob","cat"]}`)
+		ann, bob, cat := conversing(w, "ann"), conversing(w, "bob"), conversing(w, "cat")
+		ann.asks(say)
+		story(t, w, ann, bob, cat)
+	})
+}
+
+const say = `"send":{"room":"x:1",$id,"body":"hi"}`
+
+func ack(offset int) string {
+	return fmt.Sprintf(`"ack":{"rooms":[{"room":"x:1","offset":%d}]}`, offset)
+}
+func read(offset int) string { return fmt.Sprintf(`"read":{"room":"x:1","offset":%d}`, offset) }
+
+func TestTicks(t *testing.T) {
+	chatting(t, func(t *testing.T, w *world, ann, bob, cat *client) {
+		bob.asks(read(2))
+		ann.heard(2*time.Second, `!"delivered":2`)
+		cat.asks(ack(99))
+		ann.heard(time.Millisecond, `"ticks":[{"room":"x:1","delivered":2,"read":1}]`)
+		ann.asks(`"receipts":{"room":"x:1","offset":2}`, `{"delivered":["cat"],"read":["bob"]}`)
+		cat.asks(read(2))
+		ann.heard(time.Millisecond, "!ticks") // once a second
+		ann.heard(time.Second, `"read":2`)
+
+		ann.asks(say)
+		bob.asks(read(3))
+		cat.asks(`"status":{"state":"invisible"}`)
+		cat.asks(read(3))
+		ann.heard(time.Minute, "!ticks")
+		cat.asks(`"conversations":{}`, `"ticks"`, "!acked")
+		w.backend(`"room.remove":{"room":"x:1","users":["cat"]}`)
+		ann.heard(time.Second, `"read":3`)
+		time.Sleep(time.Minute)
+		ann.asks(`"conversations":{}`, `"ticks":{"delivered":3,"read":3}`)
+	})
+}
+
+func TestReceiptsObeyTheAudience(t *testing.T) {
+	for _, hide := range []string{`"audience":{"receipts":{"rule":"only","users":["cat"]}}`, `"block":{"add":["ann"]}`} {
+		chatting(t, func(t *testing.T, w *world, ann, bob, cat *client) {
+			bob.asks(hide)
+			bob.asks(ack(2))
+			cat.asks(read(2))
+			ann.heard(2*time.Second, `"read":2`)
+			ann.asks(`"receipts":{"room":"x:1","offset":2}`, "cat", "!bob")
+			cat.asks(`"receipts":{"room":"x:1","offset":2}`, "bob")
+		})
+	}
+}
+
+func TestReactions(t *testing.T) {
+	chatting(t, func(t *testing.T, w *world, ann, bob, cat *client) {
+		const react = `"react":{"room":"x:1","offset":2,"key":`
+		bob.asks(react+`"👍"}`, `{"key":"👍","count":1,"mine":true}`)
+		ann.heard(0, `"offset":3`, `"count":1}]`, "!mine", "!bob")
+		bob.asks(react+`"👍"}`, `"count":1,`)
+		cat.asks(react+`"👍"}`, `"count":2,`)
+		cat.asks(react + `"x"}`)
+		bob.asks(react+`"x","end":true}`, `{"key":"x","count":1}`)
+		ann.heard(0, "!reacted")
+		ann.heard(time.Second, `"offset":4`, `[{"key":"👍","count":2},{"key":"x","count":1}]`, `!"offset":5`)
+		bob.asks(`"history":{"room":"x:1","before":3}`, `[{"key":"👍","count":2,"mine":true},{"key":"x","count":1}]`)
+		cat.asks(react+`"x","end":true}`, `!"x"`)
+		cat.asks(`"history":{"room":"x:1","after":2}`, `[{"key":"👍","count":2,"mine":true}]`)
+		cat.asks(`"conversations":{}`, `"unread":1`)
+		user(w, "zoe").asks(react+`"x"}`, "UNKNOWN_TARGET")
+		ann.asks(`"delete":{"room":"x:1","offset":2}`)
+		cat.asks(`"history":{"room":"x:1"}`, "!👍")
+	})
+}
+
+func TestThreads(t *testing.T) {
+	chatting(t, func(t *testing.T, w *world, ann, bob, cat *client) {
+		for _, text := range []string{"one", "two", "three"} {
+			bob.asks(`"send":{"room":"x:1",$id,"reply_to":2,"body":"` + text + `"}`)
+			cat.asks(say)
+		}
+		ann.heard(0, `"reply_number":3`)
+		ann.asks(`"history":{"room":"x:1","before":3}`, `"replies":3`)
+		ann.asks(`"history":{"room":"x:1","reply_to":2,"limit":2}`, "two", "three", "!one", `!"hi"`, `"from":5`, "more")
+		ann.asks(`"history":{"room":"x:1","reply_to":2,"before":5}`, "one", "!two", "!more")
+		ann.asks(`"history":{"room":"x:1","reply_to":2,"before":4}`, "UNKNOWN_TARGET")
+	})
+}
+
+func TestMessageGrows(t *testing.T) {
+	chatting(t, func(t *testing.T, w *world, ann, bob, cat *client) {
+		const open, piece = `"send":{"room":"x:1",$id,"body":{},"open":true}`, `"append":{"room":"x:1","offset":3,`
+		long := strings.Repeat("x", 2000)
+		bob.asks(`"room.enter":{"room":"x:1"}`)
+		ann.asks(open)
+		ann.asks(piece+`"text":"Zoë"}`, `"length":4`)
+		ann.asks(piece+`"text":"Zoë"}`, `"length":4`)
+		ann.asks(piece+`"at":2,"text":"ë `+long+`"}`, `"length":2005`)
+		ann.asks(piece+`"at":3,"text":"!"}`, "CONFLICT")
+		ann.asks(piece+`"at":2006,"text":"!"}`, "CONFLICT")
+		cat.asks(piece+`"at":2005,"text":"!"}`, "UNKNOWN_TARGET")
+		bob.heard(50*time.Second, `"text":"Zoë"`, `"at":4,"text":" x`)
+		ann.asks(piece + `"at":2005,"text":"!"}`)
+		cat.heard(50*time.Second, "!text")
+		cat.asks(`"history":{"room":"x:1"}`, `"text":"Zoë `+long+`!","open":true`)
+		cat.heard(15*time.Second, `"edits":3`, long+"!", "!open", "!edited_at")
+		ann.asks(piece+`"at":2006,"text":"?"}`, "EXPIRED")
+
+		ann.asks(open)
+		for range 2 {
+			ann.asks(`"append":{"room":"x:1","offset":5,"text":"all","end":true}`, `"length":3`)
+		}
+		cat.heard(0, `"edits":5`, `"text":"all"`)
+		cat.asks(`"conversations":{}`, `"head":6`, `"unread":3`)
+	})
+}
+
+func TestMessageForLater(t *testing.T) {
+	chatting(t, func(t *testing.T, w *world, ann, bob, cat *client) {
+		in := func(d time.Duration) string { return fmt.Sprintf(`"due":%d`, time.Now().Add(d).UnixMilli()) }
+		later := func(c *client, text string) string {
+			r := c.asks(`"send":{"room":"x:1",$id,"body":"`+text+`",`+in(time.Minute)+`}`, `"at"`, "!offset")
+			return `"room":"x:1","client_id":"` + r.GetSend().GetClientId() + `",`
+		}
+		kept, moved, dropped := later(ann, "kept"), later(ann, "draft"), later(ann, "dropped")
+		later(cat, "late")
+		ann.asks(`"scheduled":{` + moved + `"body":"moved",` + in(2*time.Minute) + `}`)
+		ann.asks(`"scheduled":{`+dropped+`"cancel":true}`, "kept", "moved", "!dropped")
+		ann.asks(`"send":{"room":"x:2",$id,"body":1,`+in(time.Hour)+`}`, "UNKNOWN_TARGET")
+		ann.asks(`"send":{"room":"x:1",$id,"body":1,`+in(400*24*time.Hour)+`}`, "BAD_REQUEST")
+		w.backend(`"room.remove":{"room":"x:1","users":["cat"]}`)
+		bob.heard(55*time.Second, "!kept")
+		bob.heard(10*time.Second, `"from":"ann"`, "kept", "!moved", "!draft", "!dropped", "!late")
+		ann.asks(`"send":{` + kept + `"body":"kept","due":1}`) // as after an answer that was lost
+		bob.heard(time.Minute, "moved", "!kept")
+		ann.asks(`"scheduled":{}`, "!messages")
+		cat.asks(`"scheduled":{}`, "late", `"failed":"there is no room`)
+	})
+}

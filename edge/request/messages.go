@@ -1,0 +1,57 @@
+package request
+
+import (
+	"cmp"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// What is done with the messages of a room beside writing and reading them.
+
+func checkReact(from Caller, m *wire.React) *Fault {
+	switch {
+	case from.User == "":
+		return Bad("react: whose reaction? name a user")
+	case m.Key == "" || len(m.Key) > wire.MaxReactionKey:
+		return Bad("react.key: want 1 to %d bytes", wire.MaxReactionKey)
+	}
+	return roomOrUser(from, m.Room, m.User).In("react")
+}
+
+func checkReceipts(from Caller, m *wire.Receipts) *Fault {
+	return roomOrUser(from, m.Room, m.User).In("receipts")
+}
+
+func checkAppend(from Caller, m *wire.Append) *Fault {
+	if len(m.Text) > wire.MaxGrown {
+		return Over("append.text: more than %d bytes", wire.MaxGrown)
+	}
+	return roomOrUser(from, m.Room, m.User).In("append")
+}
+
+func isLater(c *wire.Command) bool { return c.GetSend().Due != 0 }
+
+func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
+	switch changes := m.Cancel || m.Due != 0 || m.Body != ""; {
+	case changes != (m.ClientId != "") || m.Preview != "" && m.Body == "":
+		return Bad("scheduled: client_id goes with cancel, due or body, and preview with body")
+	case !changes && m.Room == "":
+		return nil
+	case m.Body == "":
+		return madeRoom(m.Room).In("scheduled.room")
+	}
+	as := &wire.Send{Room: m.Room, ClientId: m.ClientId, Preview: m.Preview}
+	return cmp.Or(said(from, as).In("scheduled"), body(from, m.Body).In("scheduled.body"))
+}
+
+// Acked tells a room what a device has got of it. There is no answer.
+func Acked(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
+	said, _ := proto.Marshal(&wire.Command{Method: &wire.Command_Ack{Ack: &wire.Ack{Rooms: []*wire.RoomAck{at}}}})
+	return &link.Up{Shard: link.ShardOf(from.App, link.KindRoom, at.Room), Body: &link.Up_Act{Act: &link.Act{
+		App: from.App, User: from.User, Session: from.Session, Room: at.Room, Viewers: viewers,
+		What: &link.Act_Command{Command: said},
+	}}}
+}
