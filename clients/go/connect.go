@@ -263,6 +263,11 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 			r.tail.heard(v.Epoch, v.Head)
 		}
 	}
+	for _, p := range push.GetAppend() {
+		if f := c.o.OnPiece; f != nil {
+			c.callbacks.run(func() { f(Piece{p.Room, p.Offset, int(p.At), p.Text}) })
+		}
+	}
 	if c.list != nil {
 		c.list.push(push)
 	}

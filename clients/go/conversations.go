@@ -18,6 +18,7 @@ type Conversation struct {
 	Read     uint64      // how far this user has read, on whichever device
 	Unread   int         // messages of others behind that
 	Mentions int         // those of them that mention this user
+	Ticks    Ticks       // of a room with up to 100 members
 
 	MutedUntil     time.Time
 	Hidden, Marked bool // marked: as unread
@@ -28,7 +29,7 @@ func conversation(m *wire.Conversation) Conversation {
 		Room: m.Room, User: m.User, At: instant(m.At), Epoch: m.Epoch, Head: m.Head, Read: m.Read, Unread: int(m.Unread), Mentions: int(m.Mentions),
 		MutedUntil: instant(m.Settings.GetMutedUntil()), Hidden: m.Settings.GetHidden(), Marked: m.Settings.GetMarked(),
 	}
-	if m.Last != nil {
+	if c.Ticks = c.Ticks.risen(m.Ticks); m.Last != nil {
 		c.Last = roomMessage(m.Last, m.Epoch)
 	}
 	return c
@@ -75,7 +76,7 @@ type ConversationChange struct {
 func (c *Client) ChangeConversation(ctx context.Context, room string, k ConversationChange) error {
 	m := &wire.ConversationSet{Room: room, Hidden: k.Hidden, Marked: k.Marked}
 	if k.MutedUntil != nil {
-		until := uint64(max(k.MutedUntil.UnixMilli(), 0))
+		until := unixMs(*k.MutedUntil)
 		m.MutedUntil = &until
 	}
 	return c.persist(ctx, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}}, func(*wire.Reply) {})

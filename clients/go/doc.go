@@ -39,6 +39,7 @@
 //	messages.go, sending.go            rooms that last
 //	list.go, conversations.go          a user's list of them, kept up to date, or asked for once
 //	hear.go, members.go                what is said in all of them; who belongs to one
+//	chat.go, receipts.go               reactions, messages that grow or wait; delivered and read
 //	pace.go, wake.go                   the server's rate; sleep and changes of the network
 //	claims.go, feed.go, callbacks.go   claims to set again; changes that wait to be read; callbacks
 package muster

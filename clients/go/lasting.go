@@ -57,9 +57,18 @@ func (c *Client) Delete(ctx context.Context, room string, offset uint64) error {
 // offset or, with 0, all. It asks for a page when the loop gets there, so a loop that ends early has read little.
 // It ends at the beginning, or with an error.
 func (c *Client) History(ctx context.Context, room string, before uint64) iter.Seq2[RoomMessage, error] {
+	return c.backward(ctx, room, before, 0)
+}
+
+// Thread is History for the replies to a message.
+func (c *Client) Thread(ctx context.Context, room string, offset uint64) iter.Seq2[RoomMessage, error] {
+	return c.backward(ctx, room, 0, offset)
+}
+
+func (c *Client) backward(ctx context.Context, room string, before, replyTo uint64) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
 		for more, before := true, before; more; {
-			page, err := c.page(ctx, &wire.History{Room: room, Before: before})
+			page, err := c.page(ctx, &wire.History{Room: room, Before: before, ReplyTo: replyTo})
 			if err != nil {
 				yield(RoomMessage{}, err)
 				return

@@ -25,6 +25,8 @@ type ConversationList struct {
 	feeds map[*feed[Conversation]]struct{}
 
 	hearings map[*hearing]struct{}
+	unacked  map[string]uint64 // by room
+	acking   bool
 }
 
 // listed is a room of the list, or one that was there.
@@ -36,11 +38,14 @@ type listed struct {
 	asked bool   // how it stands is being asked …
 	heard uint64 // … and this is the last entry heard of since
 	lost  bool   // the server does not know any more how far the user has read
+
+	receipts bool // the room has them
 }
 
 func newList(c *Client) *ConversationList {
 	return &ConversationList{
 		c: c, rows: map[string]*listed{}, feeds: map[*feed[Conversation]]struct{}{}, hearings: map[*hearing]struct{}{},
+		unacked: map[string]uint64{},
 	}
 }
 
@@ -215,6 +220,11 @@ func (l *ConversationList) push(push *wire.Push) {
 	for _, m := range push.GetMessages() {
 		l.said(m, me)
 	}
+	for _, t := range push.GetTicks() {
+		r := l.row(t.Room)
+		r.Ticks = r.Ticks.risen(t)
+		l.changed(r.Room)
+	}
 	for _, v := range push.GetConversations() {
 		r := l.row(v.Room)
 		if v.Gone {
@@ -246,6 +256,13 @@ func (l *ConversationList) stands(r *listed, m *wire.Conversation, said uint64) 
 	now := conversation(m)
 	now.MutedUntil, now.Hidden, now.Marked = r.MutedUntil, r.Hidden, r.Marked
 	known := r.known && r.Epoch == now.Epoch
+	if r.receipts = m.Ticks != nil; m.Acked < m.Head {
+		l.got(r, m.Head)
+	}
+	if known && r.receipts {
+		r.Ticks = r.Ticks.risen(m.Ticks)
+		now.Ticks = r.Ticks
+	}
 	r.lost = known && now.Read < r.Read && said < r.Read
 	switch {
 	case r.lost, known && now.Head < r.Head && now.Read > r.Read:
@@ -286,6 +303,7 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 		r.At = instant(m.At)
 	}
 	if message {
+		l.got(r, m.Offset)
 		r.Last = roomMessage(&wire.RoomMessage{Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Preview: m.Preview}, r.Epoch)
 	} else if m.Edits != 0 && m.Edits == r.Last.Offset {
 		r.Last.Preview, r.Last.Deleted = m.Preview, m.Deleted

@@ -62,7 +62,7 @@ func (c *Client) Ban(ctx context.Context, room string, until time.Time, users ..
 
 // MuteMembers keeps members from writing until then; the zero time: no longer.
 func (c *Client) MuteMembers(ctx context.Context, room string, until time.Time, users ...string) error {
-	m := &wire.RoomMute{Room: room, Users: users, Until: uint64(max(until.UnixMilli(), 0))}
+	m := &wire.RoomMute{Room: room, Users: users, Until: unixMs(until)}
 	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
 }
 

@@ -36,6 +36,12 @@ type RoomMessage struct {
 	Members map[string]string
 	Asks    bool // no message: From asks to join
 	Changed bool // no message: settings or document have changed; see Client.GetRoom
+
+	Replies   int // see Client.Thread
+	Reactions []Reaction
+	Reacted   map[uint64][]Reaction // no message: those at these offsets have these reactions now
+	Text      string                // what has grown so far; the entry with Edits that ends it has all
+	Open      bool                  // it still grows
 }
 
 func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
@@ -43,6 +49,13 @@ func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 		Room: m.Room, Position: Position{epoch, m.Offset}, From: m.From, At: instant(m.At), ID: m.ClientId, ReplyTo: m.ReplyTo,
 		Mentions: m.Mentions, Preview: m.Preview, Edited: instant(m.EditedAt), Deleted: m.Deleted, Edits: m.Edits,
 		Asks: m.Asks, Changed: m.RoomChange != nil,
+		Replies: int(m.Replies), Reactions: reactions(m.Reactions), Text: m.Text, Open: m.Open,
+	}
+	for _, r := range m.Reacted {
+		if out.Reacted == nil {
+			out.Reacted = map[uint64][]Reaction{}
+		}
+		out.Reacted[r.Offset] = reactions(r.Reactions)
 	}
 	if m.Body != "" {
 		out.Body = json.RawMessage(m.Body)

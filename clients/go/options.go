@@ -73,6 +73,7 @@ type Options struct {
 	OnSelf       func(Self)
 	OnContact    func(Contact)
 	OnCast       func(Cast)
+	OnPiece      func(Piece) // of a message that grows there
 }
 
 // Connection is what OnConnection gets.

@@ -18,8 +18,10 @@ type Draft struct {
 	ReplyTo uint64 // the offset of the message that this one answers
 	// Mentions are members whom it is for above all, at most 50; "room" stands for all of them.
 	Mentions []string
-	Preview  string // what lists show of it, as plain text; at most 256 characters
-	Read     uint64 // the last entry that was shown when it was written: as by Client.Read
+	Preview  string    // what lists show of it, as plain text; at most 256 characters
+	Read     uint64    // the last entry that was shown when it was written: as by Client.Read
+	Open     bool      // it has a text that grows: see Client.Grow
+	Due      time.Time // it appears then: see Client.Scheduled
 	// ID is a UUIDv7 or ULID. Set it to go on with a message whose fate an earlier Sending could not learn, as after
 	// a restart. Default: a new one.
 	ID string
@@ -27,11 +29,11 @@ type Draft struct {
 
 // Sending is a message of this user on its way into a room.
 type Sending struct {
-	user   string // see Draft
-	read   uint64
-	tried  bool          // it may have been stored under its id
-	done   chan struct{} // closed when its fate is known
-	passed chan struct{} // closed when that of all before it in the room is known, too
+	user      string // see Draft
+	read, due uint64
+	tried     bool          // it may have been stored under its id
+	done      chan struct{} // closed when its fate is known
+	passed    chan struct{} // closed when that of all before it in the room is known, too
 
 	mu  sync.Mutex
 	m   RoomMessage
@@ -43,7 +45,11 @@ type Sending struct {
 func (s *Sending) Message() RoomMessage {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.m
+	m := s.m
+	if s.user != "" {
+		m.Room = wire.DirectRoom(m.From, s.user)
+	}
+	return m
 }
 
 // Done is closed when the message is stored, or will not be sent any more.
@@ -74,10 +80,10 @@ func (s *Sending) end(err error) {
 func (c *Client) Post(ctx context.Context, d Draft) *Sending {
 	c.input()
 	text, err := rawJSON(d.Body)
-	s := &Sending{user: d.User, read: d.Read, tried: d.ID != "", done: make(chan struct{}), passed: make(chan struct{})}
+	s := &Sending{user: d.User, read: d.Read, due: unixMs(d.Due), tried: d.ID != "", done: make(chan struct{}), passed: make(chan struct{})}
 	s.m = RoomMessage{
 		Room: d.Room, From: c.Session().User, At: c.serverTime(), ID: d.ID, Body: json.RawMessage(text), ReplyTo: d.ReplyTo,
-		Mentions: d.Mentions, Preview: d.Preview,
+		Mentions: d.Mentions, Preview: d.Preview, Open: d.Open,
 	}
 	if d.ID == "" {
 		s.m.ID = newID(s.m.At)
@@ -145,7 +151,7 @@ func (c *Client) deliver(ctx context.Context, s *Sending) error {
 	}
 	m := &wire.Send{
 		Room: s.m.Room, User: s.user, ClientId: s.m.ID, Body: string(s.m.Body), ReplyTo: s.m.ReplyTo,
-		Mentions: s.m.Mentions, Preview: s.m.Preview, Read: s.read,
+		Mentions: s.m.Mentions, Preview: s.m.Preview, Read: s.read, Due: s.due, Open: s.m.Open,
 	}
 	s.mu.Unlock()
 	return c.persist(ctx, &wire.Command{Method: &wire.Command_Send{Send: m}}, func(r *wire.Reply) {

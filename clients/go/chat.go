@@ -1,0 +1,172 @@
+package muster
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"muster/clients/wire"
+)
+
+// Reaction is how many members have put one key on a message.
+type Reaction struct {
+	Key   string
+	Count int
+	Mine  bool // known in what is read from the log and in the answer to React, not in what is pushed
+}
+
+func reactions(list []*wire.Reaction) (out []Reaction) {
+	for _, r := range list {
+		out = append(out, Reaction{r.Key, int(r.Count), r.Mine})
+	}
+	return out
+}
+
+// React puts a reaction of this user on a message, or takes it away, and returns all that the message has then.
+func (c *Client) React(ctx context.Context, room string, offset uint64, key string, on bool) (all []Reaction, err error) {
+	c.input()
+	cmd := &wire.Command{Method: &wire.Command_React{React: &wire.React{Room: room, Offset: offset, Key: key, End: !on}}}
+	err = c.persist(ctx, cmd, func(r *wire.Reply) { all = reactions(r.GetReact().GetReactions()) })
+	return all, err
+}
+
+// Piece is a part of the text of a message that grows. Some may be left out; the entry that ends it has all.
+type Piece struct {
+	Room   string
+	Offset uint64 // of the message
+	At     int    // bytes before it
+	Text   string
+}
+
+// Growing writes the text of a message that grows. Write does not wait: what comes while a piece is on its way goes as
+// one, once, whatever fails.
+type Growing struct {
+	more chan struct{} // holds one
+	done chan struct{}
+
+	mu     sync.Mutex
+	unsent []byte
+	closed bool
+	err    error
+}
+
+// Grow writes on at a message that was posted with Draft.Open. Close ends it, as does a minute without a Write.
+func (c *Client) Grow(ctx context.Context, m RoomMessage) *Growing {
+	g := &Growing{more: make(chan struct{}, 1), done: make(chan struct{})}
+	go func() {
+		defer close(g.done)
+		err := g.send(ctx, c, &wire.Append{Room: m.Room, Offset: m.Offset, At: uint64(len(m.Text))})
+		g.change(func() { g.err = err })
+	}()
+	return g
+}
+
+func (g *Growing) send(ctx context.Context, c *Client, m *wire.Append) error {
+	for !m.End {
+		if m.Text, m.End = g.next(); m.Text != "" || m.End {
+			if err := c.persist(ctx, &wire.Command{Method: &wire.Command_Append{Append: m}}, func(*wire.Reply) {}); err != nil {
+				return err
+			}
+			m.At += uint64(len(m.Text))
+			continue
+		}
+		select {
+		case <-g.more:
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-c.closed:
+			return c.Err()
+		}
+	}
+	return nil
+}
+
+// pieceMost bytes fit a frame however they are escaped.
+const pieceMost = 8 << 10
+
+// next takes a piece of whole characters.
+func (g *Growing) next() (text string, last bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	n := 0
+	for n < min(pieceMost, len(g.unsent)) && (g.closed || utf8.FullRune(g.unsent[n:])) {
+		_, size := utf8.DecodeRune(g.unsent[n:])
+		n += size
+	}
+	text, g.unsent = strings.ToValidUTF8(string(g.unsent[:n]), "\uFFFD"), g.unsent[n:]
+	return text, g.closed && len(g.unsent) == 0
+}
+
+func (g *Growing) change(f func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	f()
+	select {
+	case g.more <- struct{}{}:
+	default:
+	}
+}
+
+// Write adds to the text. Its error is that of an earlier piece.
+func (g *Growing) Write(p []byte) (n int, err error) {
+	g.change(func() {
+		if err = g.err; err == nil && (g.closed || len(g.unsent)+len(p) > wire.MaxGrown) {
+			err = fmt.Errorf("muster: the message has ended, or would have more than %d bytes", wire.MaxGrown)
+		}
+		if err == nil {
+			n, g.unsent = len(p), append(g.unsent, p...)
+		}
+	})
+	return n, err
+}
+
+// Close ends the message, and returns when all of it is stored.
+func (g *Growing) Close() error {
+	g.change(func() { g.closed = true })
+	<-g.done
+	return g.err
+}
+
+// Later is a message that was posted with Draft.Due and has not appeared.
+type Later struct {
+	Draft
+	Failed string // why its room has refused it when it was due
+}
+
+// Scheduled are this user's messages for later, the earliest first.
+func (c *Client) Scheduled(ctx context.Context) (list []Later, err error) {
+	cmd := &wire.Command{Method: &wire.Command_Scheduled{Scheduled: &wire.Scheduled{}}}
+	err = c.persist(ctx, cmd, func(r *wire.Reply) {
+		for _, l := range r.GetScheduled().GetMessages() {
+			m := l.GetSend()
+			list = append(list, Later{Failed: l.Failed, Draft: Draft{
+				Room: m.GetRoom(), ID: m.GetClientId(), Body: json.RawMessage(m.GetBody()), Preview: m.GetPreview(),
+				ReplyTo: m.GetReplyTo(), Mentions: m.GetMentions(), Due: instant(m.GetDue()),
+			}})
+		}
+	})
+	return list, err
+}
+
+// Reschedule gives one of them the time, body and preview that d has now.
+func (c *Client) Reschedule(ctx context.Context, d Draft) error {
+	text, err := rawJSON(d.Body)
+	if err != nil {
+		return fmt.Errorf("muster: the body: %w", err)
+	}
+	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Due: unixMs(d.Due), Body: text, Preview: d.Preview}
+	return c.change(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}})
+}
+
+// Unschedule cancels one of them. UNKNOWN_TARGET: it does not wait any more.
+func (c *Client) Unschedule(ctx context.Context, d Draft) error {
+	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Cancel: true}
+	return c.change(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}})
+}
+
+// unixMs is 0 for the zero time.
+func unixMs(t time.Time) uint64 { return uint64(max(t.UnixMilli(), 0)) }
