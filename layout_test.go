@@ -89,7 +89,8 @@ var rules = map[string]rule{
 		module:     []string{"clients/wire"},
 		thirdParty: []string{"github.com/coder/websocket", "github.com/google/uuid"},
 	},
-	"node/config": {},
+	"node/config":   {},
+	"docs/examples": {module: []string{"docs/examples"}},
 	// Only node wires edge and core.
 	"node": {
 		module:     []string{"node", "edge", "actors", "cluster", "persistence", "clients/wire"},

@@ -26,7 +26,7 @@
 //	ask.go, confirm.go, events.go         answers for the API, linearizable reads, events
 //	transfers.go, replies.go              changes for other shards, and answers that wait for them
 //	own.go, ownrows.go, two.go            actors of package chat: rooms that last, and lists of conversations
-//	follows.go                            who is told what such a room says
+//	follows.go, roomevents.go             who is told what such a room says
 //	outbox.go, graph.go                   bodies of messages; contacts that the application keeps
 //	clock.go, deadlines.go                the shard's time
 //

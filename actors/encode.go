@@ -34,10 +34,7 @@ func (s *shardActor) encode(p *proposal, k presence.Key, records []presence.Reco
 				From: core.Actor{Key: k}, To: core.Actor{Key: core.Key{App: k.App, User: r.To}}, At: now, What: r.What,
 			})
 		case presence.Event:
-			s.counters.Events++
-			p.writes = append(p.writes, Write{Key: row.EventKey(s.counters.Events),
-				Value: row.EncodeEvent(&row.StoredEvent{Key: k, Event: r, Generation: s.generation})})
-			p.events, p.counted = s.counters.Events, true
+			s.proposeEvent(p, k, r)
 		}
 	}
 	p.writes = profile.Append(p.writes, k, row.Salted(records, s.generation))
@@ -45,6 +42,14 @@ func (s *shardActor) encode(p *proposal, k presence.Key, records []presence.Reco
 		a.moreRows = profile.More
 	}
 	s.showUncommitted(p, from)
+}
+
+// proposeEvent puts an event into a proposal.
+func (s *shardActor) proposeEvent(p *proposal, k core.Key, r presence.Event) {
+	s.counters.Events++
+	p.writes = append(p.writes, Write{Key: row.EventKey(s.counters.Events),
+		Value: row.EncodeEvent(&row.StoredEvent{Key: k, Event: r, Generation: s.generation})})
+	p.events, p.counted = s.counters.Events, true
 }
 
 // proposeTransfer puts a transfer into a proposal.

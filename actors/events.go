@@ -68,6 +68,7 @@ func (n *Node) eventsAfter(shard uint32, after uint64, limit int) (events []*lin
 
 // readEvents reads events or dead letters.
 func (n *Node) readEvents(shard uint32, span row.Range, limit int) (events []*link.Event, err error) {
+	size := 0
 	fault := n.store.Scan(shard, span.From, span.To, func(key, v []byte) bool {
 		seq, wrong := row.ParseSeq(key)
 		e, bad := row.DecodeEvent(v)
@@ -78,7 +79,25 @@ func (n *Node) readEvents(shard uint32, span row.Range, limit int) (events []*li
 			Json: e.Event.JSON, Generation: e.Generation})
 		return len(events) < limit
 	})
+	for i, e := range events {
+		err = cmp.Or(err, n.withEntry(shard, e))
+		if size += len(e.Json); size >= eventBytes {
+			return events[:i+1], cmp.Or(err, fault)
+		}
+	}
 	return events, cmp.Or(err, fault)
+}
+
+// eventBytes of data end a page.
+const eventBytes = 256 << 10
+
+// fullPage reports that there may be more events.
+func fullPage(events []*link.Event, limit int) bool {
+	size := 0
+	for _, e := range events {
+		size += len(e.Json)
+	}
+	return len(events) == limit || size >= eventBytes
 }
 
 // HookCursor returns the seq of the last event of a shard that the webhook is done with;
@@ -102,9 +121,7 @@ func (n *Node) SetHookCursor(shard uint32, seq uint64, dead []*link.Event) error
 	}
 	var writes []Write
 	for _, e := range dead {
-		writes = append(writes, Write{Key: row.DeadLetterKey(e.GetSeq()), Value: row.EncodeEvent(&row.StoredEvent{
-			Key: presence.Key{App: e.GetApp(), User: e.GetUser()}, Generation: e.GetGeneration(),
-			Event: presence.Event{Type: e.GetType(), At: unixMs(e.GetAt()), JSON: e.GetJson()}})})
+		writes = append(writes, Write{Key: row.DeadLetterKey(e.GetSeq()), Value: row.EncodeEvent(withoutEntry(e))})
 	}
 	// The cursor is last: many dead letters may be several proposals.
 	writes = append(writes, Write{Key: row.CursorKey(), Value: row.EncodeCursor(seq)})
@@ -185,7 +202,7 @@ func (s *shardActor) answerEvents(e presence.Edge, call uint64, p *link.EventsPa
 	if err != nil {
 		answer.Code, answer.Message = link.Code_UNAVAILABLE, err.Error()
 	}
-	answer.More = len(events) == limit
+	answer.More = fullPage(events, limit)
 	for n := len(events); n > 0 && events[n-1].GetSeq() > s.events; n-- { // the store is ahead: the reader would be beyond Last
 		events = events[:n-1]
 	}
@@ -215,6 +232,6 @@ func (s *shardActor) askDeadLetters(e presence.Edge, call uint64, p *link.Letter
 	if err != nil {
 		answer.Code, answer.Message = link.Code_UNAVAILABLE, err.Error()
 	}
-	answer.Events, answer.More = letters, len(letters) == limit
+	answer.Events, answer.More = letters, fullPage(letters, limit)
 	s.answer(e, answer)
 }

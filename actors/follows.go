@@ -88,9 +88,9 @@ func (s *shardActor) follow(e core.Edge, f *link.Follow) {
 	s.out.send(e, answer)
 }
 
-func (s *shardActor) rowsOf(room core.Key) ownRows {
-	return ownRows{s, core.Actor{Kind: chat.RoomKind, Key: room}}
-}
+func roomOf(k core.Key) core.Actor { return core.Actor{Kind: chat.RoomKind, Key: k} }
+
+func (s *shardActor) rowsOf(room core.Key) ownRows { return ownRows{s, roomOf(room)} }
 
 // lastingRoom is a room to be looked at: its activation's if it has one. Being followed makes none.
 func (s *shardActor) lastingRoom(k core.Key) *chat.Room {

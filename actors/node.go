@@ -29,6 +29,8 @@ type Config struct {
 
 	// RoomDefaults are the settings that rooms which last are made with, by their kind.
 	RoomDefaults map[string]*wire.RoomSettings
+	// RoomEvents are the kinds of such rooms whose entries are events; "*": all.
+	RoomEvents []string
 	// Clock tells the time. It may be corrected, but does not show what is wrong for a moment. Default: time.Now.
 	Clock func() time.Time
 	// Store keeps what is durable, and opens and closes the shards; required.

@@ -3,7 +3,6 @@ package actors
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -72,8 +71,7 @@ func (s *shardActor) toOwn(m *link.Up, act *link.Act, now time.Time) {
 		s.refuseAct(m, core.Busy, "parked after repeated faults")
 		return
 	}
-	kind, _, _ := strings.Cut(act.GetRoom(), ":")
-	in.Defaults = s.node.cfg.RoomDefaults[kind]
+	in.Defaults = s.node.cfg.RoomDefaults[wire.KindOf(act.GetRoom())]
 	a.PostUserMessage(&ownInput{in, m})
 }
 
@@ -122,6 +120,9 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 		in.Digest = digest(fmt.Sprint(m.Edit.Offset, m.Edit.Body))
 	default:
 		once = false
+	}
+	if w := wire.WrittenBy(in.Wire); w != nil && act.GetBody() != "" { // the same message, whatever the check says again
+		*w.Body, *w.Preview = act.Body, act.Preview
 	}
 	return in, !once || len(act.GetId()) == len(in.ID)
 }
@@ -302,6 +303,7 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 		told, _ := proto.Marshal(t.What)
 		s.proposeTransfer(p, row.StoredTransfer{From: a.name(), To: t.To, At: now, Told: told})
 	}
+	s.proposeRoomEvents(p, a.key, out.Said)
 	s.showUncommitted(p, from)
 	u.queue.proposed, p.users = append(u.queue.proposed, u), append(p.users, u)
 	if err := s.propose(p, now); err != nil {

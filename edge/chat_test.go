@@ -4,7 +4,11 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"muster/edge"
+	"muster/edge/hooks"
 )
 
 // chatting runs a story in the room x:1, where ann has said something as entry 2.
@@ -144,5 +148,26 @@ func TestMessageForLater(t *testing.T) {
 		bob.heard(time.Minute, "moved", "!kept")
 		ann.asks(`"scheduled":{}`, "!messages")
 		cat.asks(`"scheduled":{}`, "late", `"failed":"there is no room`)
+	})
+}
+
+// A check holds up its sender, in order, and nobody else.
+func TestCheckKeepsTheOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := bubble(t, openToRooms, func(c *edge.Config) {
+			c.Check = edge.Check{Kinds: map[string]bool{"*": false}, Ask: func(q []byte) (hooks.Verdict, error) {
+				time.Sleep(time.Duration(strings.Count(string(q), "slow")) * time.Second)
+				return hooks.Verdict{Allow: new(true), Body: fmt.Append(nil, time.Now().UnixMilli())}, nil
+			}}
+		})
+		w.backend(`"room.create":{"room":"x:1","members":["ann","bob"]}`)
+		ann, bob := user(w, "ann"), user(w, "bob")
+		slow := commandOf(t, `"send":{"room":"x:1",$id,"body":"slow"}`)
+		ann.send(slow)
+		next := ann.send(commandOf(t, say))
+		bob.asks(say, `"offset":2`)
+		has(t, asJSON(ann.reply(next)), `"offset":4`)
+		has(t, asJSON(ann.reply(ann.send(slow))), `"offset":3`) // though the check has given it another body
+		bob.asks(`"send":{"room":"x:1",$id,"body":1,"open":true}`, "PERMISSION_DENIED")
 	})
 }

@@ -204,9 +204,9 @@ func (h *hub) request(s *socket, c *wire.Command, line *request.Command) {
 	q := &questions{s, c, line, line.Asks(from, c)}
 	if consents := request.Consents(from, c); consents != nil {
 		h.askConsent(q, consents)
-		return
+	} else if !h.askApplication(q) {
+		h.pass(h.edge.hubOf(q.list[0].Shard), q)
 	}
-	h.pass(h.edge.hubOf(q.list[0].Shard), q)
 }
 
 // askHere puts questions to a core, and answers when it has said yes to all of them, or no to one.

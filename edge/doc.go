@@ -52,6 +52,6 @@
 //	fanout.go, convert.go, frame.go                            a change on its way to many sockets
 //	sequencer.go                                               the one way out to a client
 //	rooms.go, sight.go                                         who is in a room, and who sees whom there
-//	lasting.go, largerooms.go, cast.go                         what rooms that last say
+//	lasting.go, largerooms.go, cast.go, check.go               what rooms that last say, and may be told
 //	conversations.go, followers.go, scatter.go                 who follows them; what asks several shards
 package edge

@@ -42,6 +42,7 @@ type Config struct {
 	AnyUser  func() bool // all nodes take users whose ids are no wire.ValidID, and JSON nested deeper than request.ShallowDepth [they do]
 
 	ClientRooms bool // tokens without caps may make rooms that last, and write there
+	Check       Check
 
 	Hubs       int  // a power of two up to 16 [GOMAXPROCS rounded down]
 	SendBuffer int  // SO_SNDBUF in bytes [32 KiB]

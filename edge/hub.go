@@ -258,6 +258,8 @@ func (h *hub) takeRelayed(m any) {
 		h.followHere(m)
 	case *scattered:
 		h.askScattered(m)
+	case *checkDone:
+		h.release(m.q, m.bad)
 	case *listDue:
 		h.converseAgain(m.s)
 	case turnDue:

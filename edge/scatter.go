@@ -35,31 +35,38 @@ func (h *hub) askScattered(m *scattered) {
 	h.upSoon(m.up.Shard, call, m.up)
 }
 
-// askConsent gives a room a command with what the shards of the users concerned say. Later commands of the session wait
-// meanwhile, so that a message does not overtake the join before it.
+// askConsent gives a room a command with what the shards of the users concerned say.
 func (h *hub) askConsent(q *questions, consents []*link.Up) {
-	x, act := q.s.session.extra(), q.list[0].GetAct()
-	x.held = []*wire.Command{q.c}
+	q.hold()
 	h.scatter(q.s, consents, func(answers []*link.Down) {
 		var bad *wire.Error
 		for _, d := range answers {
 			bad = cmp.Or(bad, refusalOf(d))
-			request.Consented(act, d.GetAnswer())
+			request.Consented(q.list[0].GetAct(), d.GetAnswer())
 		}
-		if bad != nil {
-			q.s.refuseAs(q.c.Id, bad)
-		} else {
-			h.pass(h.edge.hubOf(q.list[0].Shard), q)
-		}
-		later := x.held[1:]
-		x.held = nil
-		for _, c := range later {
-			h.command(q.s, c)
-		}
+		h.release(q, bad)
 	})
 }
 
-// holdBack reports that a command has to wait for askConsent.
+// hold has later commands of the session wait, so that a message does not overtake the join or the message before it.
+func (q *questions) hold() { q.s.session.extra().held = []*wire.Command{q.c} }
+
+// release puts the questions or refuses them, and goes on with what has waited.
+func (h *hub) release(q *questions, bad *wire.Error) {
+	if bad != nil {
+		q.s.refuseAs(q.c.Id, bad)
+	} else {
+		h.pass(h.edge.hubOf(q.list[0].Shard), q)
+	}
+	x := q.s.session.extra()
+	later := x.held[1:]
+	x.held = nil
+	for _, c := range later {
+		h.command(q.s, c)
+	}
+}
+
+// holdBack reports that a command has to wait for an earlier one.
 func (s *socket) holdBack(c *wire.Command) bool {
 	switch x := s.session.rare; {
 	case x == nil || x.held == nil:

@@ -2,14 +2,17 @@ package node
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"net"
 	"net/netip"
 	"net/url"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
+	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/listen"
 	"muster/edge/request"
@@ -114,19 +117,34 @@ func (c *Config) checkCache() error {
 }
 
 func (c *Config) checkHooks() error {
-	for _, h := range []string{c.AudienceHook, c.Webhook} {
+	for _, h := range []string{c.AudienceHook, c.Webhook, c.CheckHook} {
 		if h == "" {
 			continue
 		}
 		if u, err := url.Parse(h); err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
-			return fmt.Errorf("webhook, audience-hook: %q is not a URL; write https://app.example/hook", h)
+			return fmt.Errorf("webhook, audience-hook, check-hook: %q is not a URL; write https://app.example/hook", h)
 		}
 		if len(c.WebhookSecret) == 0 {
 			return fmt.Errorf("no secret to sign webhooks with: set --webhook-secret, whsec_ and at least 24 random bytes in base64")
 		}
 	}
-	c.Events = c.Events || c.Webhook != ""
+	c.Events = c.Events || c.Webhook != "" || len(c.RoomEvents) > 0
+	for _, kind := range slices.AppendSeq(slices.Clone(c.RoomEvents), maps.Keys(c.checkedKinds())) {
+		if kind != "*" && !wire.ValidRoom(kind+":x") {
+			return fmt.Errorf("room-events, check-rooms: %q is no kind of room; write one such as team, or *", kind)
+		}
+	}
 	return nil
+}
+
+// checkedKinds says of each whether its messages are stored while the check fails.
+func (c *Config) checkedKinds() map[string]bool {
+	kinds := map[string]bool{}
+	for _, line := range c.CheckRooms {
+		kind, lenient := strings.CutSuffix(line, ":allow")
+		kinds[kind] = lenient
+	}
+	return kinds
 }
 
 // ParseBytes reads a size such as 2GiB of the setting named; "" is 0.

@@ -66,6 +66,10 @@ type Config struct {
 	WebhookSecret    []string      `name:"webhook-secret" default:"" secret:"true" help:"secrets that sign webhooks, whsec_… as in Standard Webhooks; several while one is being replaced"`
 	WebhookAllowHTTP bool          `name:"webhook-allow-http" default:"false" help:"let webhook and audience-hook be http to other machines, where bodies can be read on the way"`
 	AudienceHook     string        `name:"audience-hook" default:"" help:"URL that is asked for the contacts of a user, for applications that keep them"`
+	RoomEvents       []string      `name:"room-events" default:"" help:"kinds of rooms whose entries are events, or *; switches events on"`
+	CheckHook        string        `name:"check-hook" default:"" help:"URL that is asked before what a client writes into a room is stored"`
+	CheckRooms       []string      `name:"check-rooms" default:"*" help:"kinds of rooms for check-hook, or *; KIND:allow stores messages while it fails"`
+	CheckTimeout     time.Duration `name:"check-timeout" default:"1s" min:"100ms" max:"5s" help:"time for the answer of check-hook"`
 
 	DrainWindow time.Duration `name:"drain-window" default:"20s" min:"0s" max:"10m" help:"time over which clients are sent away on SIGTERM, 5s to 10m"`
 

@@ -7,6 +7,7 @@ import (
 
 	"muster/actors"
 	"muster/cluster"
+	"muster/edge"
 	"muster/edge/api"
 	"muster/edge/hooks"
 	"muster/edge/secret"
@@ -24,6 +25,19 @@ func (n *Node) startAudience() (err error) {
 		return fmt.Errorf("audience-hook: %w", err)
 	}
 	return nil
+}
+
+// startChecker makes what asks the application about messages, if it wants that.
+func (n *Node) startChecker() (check edge.Check, err error) {
+	c := n.cfg
+	if c.CheckHook == "" {
+		return check, nil
+	}
+	secrets := secret.CleanAll(c.WebhookSecret)
+	if n.checker, err = hooks.NewChecker(c.CheckHook, c.WebhookAllowHTTP, secrets, c.CheckTimeout, n.clock.Now); err != nil {
+		return check, fmt.Errorf("check-hook: %w", err)
+	}
+	return edge.Check{Kinds: c.checkedKinds(), Ask: n.checker.Ask}, nil
 }
 
 // startWebhook makes what sends the events, if there is a webhook. It begins with the

@@ -53,7 +53,8 @@ type Node struct {
 
 	registry *prometheus.Registry
 	webhook  *hooks.Dispatcher // nil: none
-	audience *hooks.Audience   // nil: contacts are kept here
+	checker  *hooks.Checker
+	audience *hooks.Audience // nil: contacts are kept here
 	calls    *api.API
 
 	quotas      listen.Quotas
@@ -205,7 +206,8 @@ func (n *Node) startCore() error {
 		Logger:   n.log,
 		Clock:    n.clock.Now,
 		Store:    n.durable, Behind: n.durable.Behind, EventsKept: n.cfg.EventsKeep, OnEvents: n.news,
-		Records: func() uint8 { return uint8(n.writes.Load()) },
+		RoomEvents: n.cfg.RoomEvents,
+		Records:    func() uint8 { return uint8(n.writes.Load()) },
 	}
 	if n.members != nil {
 		cfg.Route, cfg.Alive, cfg.Others = n.members.Route, n.members.Alive, n.members.Others
@@ -278,7 +280,11 @@ func (n *Node) edgeConfig() edge.Config {
 }
 
 func (n *Node) startEdge() (err error) {
-	if n.edge, err = edge.New(n.edgeConfig()); err != nil {
+	cfg := n.edgeConfig()
+	if cfg.Check, err = n.startChecker(); err != nil {
+		return err
+	}
+	if n.edge, err = edge.New(cfg); err != nil {
 		return Fault(err)
 	}
 	if n.core != nil {
@@ -391,6 +397,9 @@ func (n *Node) shut() {
 	}
 	if n.members != nil {
 		n.members.Stop()
+	}
+	if n.checker != nil {
+		n.checker.Close()
 	}
 	if n.audience != nil {
 		n.audience.Close()

@@ -22,6 +22,9 @@ func (n *Node) Reread() {
 	if n.webhook != nil {
 		n.webhook.Resume()
 	}
+	if n.checker != nil {
+		n.checker.Resume()
+	}
 	if n.audience != nil {
 		n.audience.Resume()
 	}

@@ -30,7 +30,7 @@
 //	react.go, thread.go     reactions, replies
 //	grow.go, later.go       messages that grow, and that wait for their time
 //	receipts.go, timers.go  delivered and read; what happens by itself
-//	cast.go                 what is only shown
+//	cast.go, event.go       what is only shown; what the application is told
 //	member.go, rights.go    who belongs to it, and may do what
 //	join.go, moderate.go    how that changes: by users themselves, and by others
 //	set.go, forget.go       settings and document; users who are erased

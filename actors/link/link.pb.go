@@ -1693,6 +1693,8 @@ type Act struct {
 	Friends       []string   `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`     // … and who has approved user as a contact
 	Pages         uint32     `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`        // with room: the answer is one of so many pages in a frame
 	Viewers       *Viewers   `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`     // with room: who may see the receipts of user; absent: not known
+	Body          string     `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`           // what the application's check has put in the place of that of command, …
+	Preview       string     `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`     // … and of this
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1974,6 +1976,20 @@ func (x *Act) GetViewers() *Viewers {
 		return x.Viewers
 	}
 	return nil
+}
+
+func (x *Act) GetBody() string {
+	if x != nil {
+		return x.Body
+	}
+	return ""
+}
+
+func (x *Act) GetPreview() string {
+	if x != nil {
+		return x.Preview
+	}
+	return ""
 }
 
 type isAct_What interface {
@@ -7301,6 +7317,8 @@ type Event struct {
 	At            int64                  `protobuf:"varint,5,opt,name=at,proto3" json:"at,omitempty"`
 	Json          string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"` // data
 	Generation    uint64                 `protobuf:"varint,7,opt,name=generation,proto3" json:"generation,omitempty"`
+	Room          string                 `protobuf:"bytes,8,opt,name=room,proto3" json:"room,omitempty"` // of the event of an entry, whose author is user
+	Offset        uint64                 `protobuf:"varint,9,opt,name=offset,proto3" json:"offset,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7380,6 +7398,20 @@ func (x *Event) GetJson() string {
 func (x *Event) GetGeneration() uint64 {
 	if x != nil {
 		return x.Generation
+	}
+	return 0
+}
+
+func (x *Event) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Event) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
 	}
 	return 0
 }
@@ -7795,7 +7827,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xfb\a\n" +
+	"\t_inactive\"\xa9\b\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -7828,7 +7860,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\tunwilling\x18\x1f \x03(\tR\tunwilling\x12\x18\n" +
 	"\afriends\x18  \x03(\tR\afriends\x12\x14\n" +
 	"\x05pages\x18! \x01(\rR\x05pages\x12.\n" +
-	"\aviewers\x18\" \x01(\v2\x14.muster.link.ViewersR\aviewersB\x06\n" +
+	"\aviewers\x18\" \x01(\v2\x14.muster.link.ViewersR\aviewers\x12\x12\n" +
+	"\x04body\x18# \x01(\tR\x04body\x12\x18\n" +
+	"\apreview\x18$ \x01(\tR\apreviewB\x06\n" +
 	"\x04what\"\xa2\x02\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
@@ -8265,7 +8299,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04wait\x18\x03 \x01(\bR\x04wait\"9\n" +
 	"\vLettersPage\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\x04R\x05after\x12\x14\n" +
-	"\x05limit\x18\x02 \x01(\rR\x05limit\"\x97\x01\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\"\xc3\x01\n" +
 	"\x05Event\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -8275,7 +8309,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04json\x18\x06 \x01(\tR\x04json\x12\x1e\n" +
 	"\n" +
 	"generation\x18\a \x01(\x04R\n" +
-	"generation\"P\n" +
+	"generation\x12\x12\n" +
+	"\x04room\x18\b \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\t \x01(\x04R\x06offset\"P\n" +
 	"\n" +
 	"OnlinePage\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x12\x14\n" +

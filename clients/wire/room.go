@@ -21,3 +21,29 @@ func RoomName(kind string, of ...string) string {
 
 // DirectRoom is the room that two users have for themselves.
 func DirectRoom(a, b string) string { return RoomName(DirectKind, min(a, b), max(a, b)) }
+
+// KindOf is the kind of a room that lasts.
+func KindOf(room string) string {
+	kind, _, _ := strings.Cut(room, ":")
+	return kind
+}
+
+// Written is the part of a command that says what a message is to say.
+type Written struct {
+	Room, User, ClientID string
+	Body, Preview        *string
+}
+
+// WrittenBy is nil for a command that writes nothing.
+func WrittenBy(c *Command) *Written {
+	if m := c.GetSend(); m != nil {
+		return &Written{m.Room, m.User, m.ClientId, &m.Body, &m.Preview}
+	}
+	if m := c.GetEdit(); m != nil {
+		return &Written{m.Room, m.User, m.ClientId, &m.Body, &m.Preview}
+	}
+	if m := c.GetScheduled(); m.GetBody() != "" {
+		return &Written{m.Room, "", m.ClientId, &m.Body, &m.Preview}
+	}
+	return nil
+}

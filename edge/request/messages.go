@@ -2,6 +2,9 @@ package request
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"unicode/utf8"
 
 	"google.golang.org/protobuf/proto"
 
@@ -54,4 +57,16 @@ func Acked(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
 		App: from.App, User: from.User, Session: from.Session, Room: at.Room, Viewers: viewers,
 		What: &link.Act_Command{Command: said},
 	}}}
+}
+
+// Rewrite has a command write something else, if a client could have written that.
+func Rewrite(act *link.Act, text, preview string) error {
+	if bad := body(Caller{AnyUser: func() bool { return true }}, text); bad != nil {
+		return errors.New(bad.In("body").Message)
+	}
+	if utf8.RuneCountInString(preview) > wire.MaxPreview {
+		return fmt.Errorf("preview: more than %d characters", wire.MaxPreview)
+	}
+	act.Body, act.Preview = text, preview
+	return nil
 }

@@ -81,7 +81,7 @@ func checkCreate(from Caller, m *wire.RoomCreate) *Fault {
 
 // Settings says what is wrong with those of a room; of is its id, or its kind.
 func Settings(of string, m *wire.RoomSettings) *Fault {
-	if kind, _, _ := strings.Cut(of, ":"); kind == wire.DirectKind && m.GetJoin()+m.GetSend()+m.GetEnter() != "" {
+	if wire.KindOf(of) == wire.DirectKind && m.GetJoin()+m.GetSend()+m.GetEnter() != "" {
 		return Bad("a room for two is theirs alone")
 	}
 	if bad := cmp.Or(
