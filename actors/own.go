@@ -119,7 +119,9 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 	case *wire.Command_Edit:
 		in.Digest = digest(fmt.Sprint(m.Edit.Offset, m.Edit.Body))
 	default:
-		once = false
+		if once = len(act.GetId()) > 0; once {
+			in.Digest = digest(string((&wire.Command{Method: m}).AppendJSON(nil)))
+		}
 	}
 	if w := wire.WrittenBy(in.Wire); w != nil && act.GetBody() != "" { // the same message, whatever the check says again
 		*w.Body, *w.Preview = act.Body, act.Preview

@@ -171,3 +171,26 @@ func TestCheckKeepsTheOrder(t *testing.T) {
 		bob.asks(`"send":{"room":"x:1",$id,"body":1,"open":true}`, "PERMISSION_DENIED")
 	})
 }
+
+// A copy of a command that comes late, as from an edge that was frozen, undoes nothing of what was done since.
+func TestLateCopy(t *testing.T) {
+	for _, pair := range [][2]string{
+		{`"room.quit":{%s}`, `"room.join":{%s}`},
+		{`"room.remove":{%s,"users":["bob"]}`, `"room.add":{%s,"users":["bob"]}`},
+		{`"room.add":{%s,"users":["zoe"]}`, `"room.remove":{%s,"users":["zoe"]}`},
+		{`"room.mute":{%s,"users":["bob"],"until":9999999999999}`, `"room.mute":{%s,"users":["bob"]}`},
+		{`"room.set":{%s,"document":{"public":{"a":1}},"if_ver":4}`, `"room.set":{%s,"document":{"public":{"a":2}}}`},
+		{`"react":{%s,"offset":2,"key":"x"}`, `"react":{%s,"offset":2,"key":"x","end":true}`},
+	} {
+		chatting(t, func(t *testing.T, w *world, ann, _, cat *client) {
+			w.backend(`"room.add":{"room":"x:1","users":["ann"],"role":"moderator"}`)
+			w.backend(`"room.set":{"room":"x:1","settings":{"join":"everyone"}}`)
+			first := commandOf(t, fmt.Sprintf(pair[0], `"room":"x:1",$id`))
+			ann.send(first)
+			ann.asks(fmt.Sprintf(pair[1], `"room":"x:1",$id`))
+			cat.heard(2*time.Second, `"offset":6`)
+			has(t, asJSON(ann.reply(ann.send(first))), "!error")
+			cat.heard(2*time.Second, "!messages")
+		})
+	}
+}

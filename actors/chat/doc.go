@@ -33,6 +33,7 @@
 //	cast.go, event.go       what is only shown; what the application is told
 //	member.go, rights.go    who belongs to it, and may do what
 //	join.go, moderate.go    how that changes: by users themselves, and by others
+//	once.go                 such a change is made once, however late it comes again
 //	set.go, forget.go       settings and document; users who are erased
 //	read.go, list.go        how far members have read; a user's conversations
 //	direct.go, tell.go      rooms of two; what rooms and lists tell each other

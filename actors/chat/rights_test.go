@@ -19,7 +19,9 @@ func (w *world) input(user, command string) *Input {
 	if err := wire.Decode([]byte("{"+command+"}"), in.Wire); err != nil {
 		w.t.Fatal(command, err)
 	}
-	copy(in.ID[:], idAt(w.now, fmt.Sprint(w.last)))
+	if wire.WrittenBy(in.Wire) != nil {
+		copy(in.ID[:], idAt(w.now, fmt.Sprint(w.last)))
+	}
 	return in
 }
 

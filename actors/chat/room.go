@@ -63,6 +63,8 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 		s.due()
 	case in.Told != nil:
 		out.Reply = s.told()
+	case in.ID != ID{} && wire.WrittenBy(in.Wire) == nil:
+		out.Reply = s.once()
 	default:
 		out.Reply = s.command()
 	}

@@ -29,8 +29,9 @@ func reactions(list []*wire.Reaction) (out []Reaction) {
 // React puts a reaction of this user on a message, or takes it away, and returns all that the message has then.
 func (c *Client) React(ctx context.Context, room string, offset uint64, key string, on bool) (all []Reaction, err error) {
 	c.input()
-	cmd := &wire.Command{Method: &wire.Command_React{React: &wire.React{Room: room, Offset: offset, Key: key, End: !on}}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) { all = reactions(r.GetReact().GetReactions()) })
+	m := &wire.React{Room: room, Offset: offset, Key: key, End: !on}
+	cmd := &wire.Command{Method: &wire.Command_React{React: m}}
+	_, err = c.once(ctx, &m.ClientId, cmd, func(r *wire.Reply) { all = reactions(r.GetReact().GetReactions()) })
 	return all, err
 }
 

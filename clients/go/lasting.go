@@ -99,7 +99,7 @@ func (c *Client) GetRoom(ctx context.Context, room string) (state *RoomState, er
 }
 
 // SetRoom changes settings, and the document by JSON merge patches. With IfVer it fails with CONFLICT if somebody else
-// was first, or if this very change was and its answer got lost: look at the room, and decide again.
+// was first: look at the room, and decide again.
 func (c *Client) SetRoom(ctx context.Context, m *RoomSet) (state *RoomState, err error) {
 	c.input()
 	for _, part := range []string{m.Document.GetPublic(), m.Document.GetMembers(), m.Document.GetOwner()} {
@@ -107,7 +107,8 @@ func (c *Client) SetRoom(ctx context.Context, m *RoomSet) (state *RoomState, err
 			return nil, fmt.Errorf("muster: the document: %s", why)
 		}
 	}
+	m = &RoomSet{Room: m.Room, Settings: m.Settings, Document: m.Document, IfVer: m.IfVer, ClientId: m.ClientId}
 	cmd := &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) { state = r.GetRoomSet() })
+	_, err = c.once(ctx, &m.ClientId, cmd, func(r *wire.Reply) { state = r.GetRoomSet() })
 	return state, err
 }

@@ -20,14 +20,16 @@ type RoomMember struct {
 
 // JoinRoom makes this user a member of a room, or asks for that, as its settings say. To be there, EnterRoom.
 func (c *Client) JoinRoom(ctx context.Context, room string) error {
-	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{Room: room}}})
+	m := &wire.RoomJoin{Room: room}
+	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
 }
 
 // QuitRoom ends this user's membership. After an owner the oldest moderator, or else member, is the owner.
 func (c *Client) QuitRoom(ctx context.Context, room string) error {
-	err := c.change(ctx, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: &wire.RoomQuit{Room: room}}})
+	m := &wire.RoomQuit{Room: room}
+	err := c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: m}})
 	if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
-		return nil // it is none, perhaps by this very command, whose first answer was lost
+		return nil // it is none
 	}
 	return err
 }
@@ -41,13 +43,13 @@ func (c *Client) EndRoom(ctx context.Context, room string) error {
 // owner. With "" new ones are members, and others keep their role.
 func (c *Client) AddMembers(ctx context.Context, room, role string, users ...string) error {
 	m := &wire.RoomAdd{Room: room, Role: role, Users: users}
-	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}})
+	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}})
 }
 
 // RemoveMembers ends the membership of users, at most 1,000.
 func (c *Client) RemoveMembers(ctx context.Context, room string, users ...string) error {
 	m := &wire.RoomRemove{Room: room, Users: users}
-	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
+	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
 }
 
 // Ban removes users from a room, members or not, and keeps them out until then; the zero time: for good.
@@ -57,19 +59,26 @@ func (c *Client) Ban(ctx context.Context, room string, until time.Time, users ..
 	if !until.IsZero() {
 		m.Until = uint64(max(until.UnixMilli(), 1))
 	}
-	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
+	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
 }
 
 // MuteMembers keeps members from writing until then; the zero time: no longer.
 func (c *Client) MuteMembers(ctx context.Context, room string, until time.Time, users ...string) error {
 	m := &wire.RoomMute{Room: room, Users: users, Until: unixMs(until)}
-	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
+	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
 }
 
 // change sends a command that changes nothing when it comes again, until its outcome is known.
 func (c *Client) change(ctx context.Context, cmd *wire.Command) error {
 	c.input()
 	return c.persist(ctx, cmd, func(*wire.Reply) {})
+}
+
+// changeOnce is change for one that must not come again after a later one.
+func (c *Client) changeOnce(ctx context.Context, id *string, cmd *wire.Command) error {
+	c.input()
+	_, err := c.once(ctx, id, cmd, func(*wire.Reply) {})
+	return err
 }
 
 // Members goes over who belongs to a room, by user. It asks for a page when the loop gets there, and ends with an

@@ -769,11 +769,7 @@ var Tab = class {
 };
 // src/once.ts
 const OUTBOX_FULL = 127;
-const WITHOUT_ID = [
-	"delete",
-	"react",
-	"append"
-];
+const WITHOUT_ID = ["delete", "append"];
 async function once(session, method, params, { client_id = "", signal }) {
 	let id = "";
 	for (let n = 0, unreadable = 0;; n++) try {
@@ -2814,6 +2810,9 @@ var Muster = class extends Target {
 			client_id,
 			signal
 		});
+	}
+	change(method, params) {
+		return once(this.#session, method, params, {});
 	}
 	send(to, body, { client_id, ...how } = {}) {
 		this.#input();

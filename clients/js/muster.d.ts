@@ -137,6 +137,8 @@ declare class Muster extends Target<MusterEvents> {
     publish(user: string, body: unknown, { client_id, signal, ...how }?: PublishOptions): Promise<wire.PublishReply>;
     /** Makes a room that lasts, with members and a log of what they say. This user is its owner. */
     createRoom({ client_id, signal, ...how }: CreateOptions): Promise<wire.RoomState>;
+    /** Changes the members of such a room, its settings or its document: once, whatever fails meanwhile. */
+    change<M extends RoomMethod>(method: M, params: Omit<Params<M>, "client_id">): Promise<Answer<M>>;
     /**
      * Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have for
      * themselves. The room shows it at once. It goes out in order and is stored once, also if the connection is lost or, with storage, the page
@@ -932,6 +934,8 @@ export interface RoomSet {
     document?: RoomDocument;
     /** Only if ver is this still. Else CONFLICT, with the room as it is in data. */
     if_ver?: number;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default. */
 export interface RoomSettings {
@@ -957,10 +961,14 @@ export interface RoomSettings {
 /** RoomJoin makes this user a member, if the room's settings let it. */
 export interface RoomJoin {
     room: string;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** RoomQuit ends this user's membership. It also takes back a request to join. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member. */
 export interface RoomQuit {
     room: string;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out. */
 export interface RoomAdd {
@@ -969,6 +977,8 @@ export interface RoomAdd {
     users: string[];
     /** member, moderator or owner. Absent: member, and who is one already keeps its role. A room has one owner: the one before becomes a moderator. */
     role?: "member" | "moderator" | "owner";
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** RoomRemove ends memberships, and declines requests to join. Moderators remove those who have no role but member. */
 export interface RoomRemove {
@@ -979,6 +989,8 @@ export interface RoomRemove {
     ban?: boolean;
     /** When the ban ends; absent: never. */
     until?: number;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it. */
 export interface RoomMute {
@@ -987,6 +999,8 @@ export interface RoomMute {
     users: string[];
     /** When they may write again; absent: now. */
     until?: number;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** RoomEnd ends a room, for its owner or the application: it has no members any more, and what was said there is gone. For 25 hours its id answers EXPIRED, so that nothing that was on its way to it arrives in another room. */
 export interface RoomEnd {
@@ -1087,6 +1101,8 @@ export interface React {
     end?: boolean;
     /** Instead of room: see send. */
     user?: string;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** Reacted is all reactions that a message has. */
 export interface Reacted {
@@ -1693,6 +1709,8 @@ interface Socket {
 type Method = Exclude<keyof wire.Command, "id">;
 type Params<M extends Method> = NonNullable<wire.Command[M]>;
 type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
+/** The commands that change the members of a room, or the room. */
+type RoomMethod = "room.join" | "room.quit" | "room.add" | "room.remove" | "room.mute" | "room.set";
 /** Where strings are kept, such as localStorage. */
 interface Store {
     getItem(key: string): string | null;

@@ -848,11 +848,7 @@ var Tab = class {
 };
 // src/once.ts
 const OUTBOX_FULL = 127;
-const WITHOUT_ID = [
-	"delete",
-	"react",
-	"append"
-];
+const WITHOUT_ID = ["delete", "append"];
 /**
 * @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one id, on new sockets
 * too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is closed or the signal aborts.
@@ -3070,6 +3066,10 @@ var Muster = class extends Target {
 			client_id,
 			signal
 		});
+	}
+	/** Changes the members of such a room, its settings or its document: once, whatever fails meanwhile. */
+	change(method, params) {
+		return once(this.#session, method, params, {});
 	}
 	/**
 	* Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have for

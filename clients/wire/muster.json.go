@@ -1945,6 +1945,7 @@ func (x *RoomSet) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"settings":`, x.Settings)
 	b = putMessage(b, start, `"document":`, x.Document)
 	b = putNumber(b, start, `"if_ver":`, x.IfVer)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -1966,6 +1967,8 @@ func (x *RoomSet) decodeJSON(d *jx.Decoder) error {
 			}
 		case "if_ver":
 			number(&f, 3, "if_ver", &x.IfVer)
+		case "client_id":
+			f.str(4, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2029,6 +2032,7 @@ func (x *RoomJoin) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -2038,6 +2042,8 @@ func (x *RoomJoin) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "room":
 			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2053,6 +2059,7 @@ func (x *RoomQuit) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -2062,6 +2069,8 @@ func (x *RoomQuit) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "room":
 			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2079,6 +2088,7 @@ func (x *RoomAdd) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"room":`, x.Room)
 	b = putStrings(b, start, `"users":`, x.Users)
 	b = putString(b, start, `"role":`, x.Role)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -2092,6 +2102,8 @@ func (x *RoomAdd) decodeJSON(d *jx.Decoder) error {
 			f.strings(1, "users", &x.Users)
 		case "role":
 			f.str(2, "role", &x.Role)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2110,6 +2122,7 @@ func (x *RoomRemove) AppendJSON(b []byte) []byte {
 	b = putStrings(b, start, `"users":`, x.Users)
 	b = putBool(b, start, `"ban":`, x.Ban)
 	b = putNumber(b, start, `"until":`, x.Until)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -2125,6 +2138,8 @@ func (x *RoomRemove) decodeJSON(d *jx.Decoder) error {
 			f.boolean(2, "ban", &x.Ban)
 		case "until":
 			number(&f, 3, "until", &x.Until)
+		case "client_id":
+			f.str(4, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2142,6 +2157,7 @@ func (x *RoomMute) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"room":`, x.Room)
 	b = putStrings(b, start, `"users":`, x.Users)
 	b = putNumber(b, start, `"until":`, x.Until)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -2155,6 +2171,8 @@ func (x *RoomMute) decodeJSON(d *jx.Decoder) error {
 			f.strings(1, "users", &x.Users)
 		case "until":
 			number(&f, 2, "until", &x.Until)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2450,6 +2468,7 @@ func (x *React) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"key":`, x.Key)
 	b = putBool(b, start, `"end":`, x.End)
 	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -2467,6 +2486,8 @@ func (x *React) decodeJSON(d *jx.Decoder) error {
 			f.boolean(3, "end", &x.End)
 		case "user":
 			f.str(4, "user", &x.User)
+		case "client_id":
+			f.str(5, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}

@@ -4189,7 +4189,9 @@ type RoomSet struct {
 	// What is to change of each part, as a JSON merge patch (RFC 7386): members that are null go.
 	Document *RoomDocument `protobuf:"bytes,3,opt,name=document,proto3" json:"document,omitempty"`
 	// Only if ver is this still. Else CONFLICT, with the room as it is in data.
-	IfVer         uint64 `protobuf:"varint,4,opt,name=if_ver,json=ifVer,proto3" json:"if_ver,omitempty"`
+	IfVer uint64 `protobuf:"varint,4,opt,name=if_ver,json=ifVer,proto3" json:"if_ver,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4250,6 +4252,13 @@ func (x *RoomSet) GetIfVer() uint64 {
 		return x.IfVer
 	}
 	return 0
+}
+
+func (x *RoomSet) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
 }
 
 // RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
@@ -4374,8 +4383,10 @@ func (x *RoomSettings) GetMaxMembers() uint32 {
 
 // RoomJoin makes this user a member, if the room's settings let it.
 type RoomJoin struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4417,11 +4428,20 @@ func (x *RoomJoin) GetRoom() string {
 	return ""
 }
 
+func (x *RoomJoin) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // RoomQuit ends this user's membership. It also takes back a request to join. After an owner the moderator who has
 // belonged to the room for longest is the owner, or else such a member.
 type RoomQuit struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4463,6 +4483,13 @@ func (x *RoomQuit) GetRoom() string {
 	return ""
 }
 
+func (x *RoomQuit) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban.
 // Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out.
 type RoomAdd struct {
@@ -4471,7 +4498,9 @@ type RoomAdd struct {
 	// At most 1,000.
 	Users []string `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
 	// member, moderator or owner. Absent: member, and who is one already keeps its role. A room has one owner: the one before becomes a moderator.
-	Role          string `protobuf:"bytes,3,opt,name=role,proto3" json:"role,omitempty"`
+	Role string `protobuf:"bytes,3,opt,name=role,proto3" json:"role,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4527,6 +4556,13 @@ func (x *RoomAdd) GetRole() string {
 	return ""
 }
 
+func (x *RoomAdd) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // RoomRemove ends memberships, and declines requests to join. Moderators remove those who have no role but member.
 type RoomRemove struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4536,7 +4572,9 @@ type RoomRemove struct {
 	// They cannot join again, members or not. Without it a ban ends.
 	Ban bool `protobuf:"varint,3,opt,name=ban,proto3" json:"ban,omitempty"`
 	// When the ban ends; absent: never.
-	Until         uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	Until uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4599,6 +4637,13 @@ func (x *RoomRemove) GetUntil() uint64 {
 	return 0
 }
 
+func (x *RoomRemove) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it.
 type RoomMute struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4606,7 +4651,9 @@ type RoomMute struct {
 	// At most 1,000.
 	Users []string `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
 	// When they may write again; absent: now.
-	Until         uint64 `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"`
+	Until uint64 `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4660,6 +4707,13 @@ func (x *RoomMute) GetUntil() uint64 {
 		return x.Until
 	}
 	return 0
+}
+
+func (x *RoomMute) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
 }
 
 // RoomEnd ends a room, for its owner or the application: it has no members any more, and what was said there is gone. For 25 hours its id
@@ -5288,7 +5342,9 @@ type React struct {
 	// Take it away.
 	End bool `protobuf:"varint,4,opt,name=end,proto3" json:"end,omitempty"`
 	// Instead of room: see send.
-	User          string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	User string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5354,6 +5410,13 @@ func (x *React) GetEnd() bool {
 func (x *React) GetUser() string {
 	if x != nil {
 		return x.User
+	}
+	return ""
+}
+
+func (x *React) GetClientId() string {
+	if x != nil {
+		return x.ClientId
 	}
 	return ""
 }
@@ -9731,12 +9794,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
 	"\x05owner\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x05owner\x12\x1c\n" +
-	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\x9e\x01\n" +
+	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\xbb\x01\n" +
 	"\aRoomSet\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x123\n" +
 	"\bsettings\x18\x02 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
 	"\bdocument\x18\x03 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x15\n" +
-	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\"\xcb\x02\n" +
+	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\x12\x1b\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\xcb\x02\n" +
 	"\fRoomSettings\x12\x12\n" +
 	"\x04send\x18\x01 \x01(\tR\x04send\x12\x1b\n" +
 	"\x06closed\x18\x02 \x01(\bH\x00R\x06closed\x88\x01\x01\x12\x1c\n" +
@@ -9756,25 +9820,30 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_keep_msB\r\n" +
 	"\v_keep_bytesB\x0e\n" +
-	"\f_max_members\"\x1e\n" +
+	"\f_max_members\";\n" +
 	"\bRoomJoin\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"\x1e\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\";\n" +
 	"\bRoomQuit\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"G\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"d\n" +
 	"\aRoomAdd\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
-	"\x04role\x18\x03 \x01(\tR\x04role\"^\n" +
+	"\x04role\x18\x03 \x01(\tR\x04role\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"{\n" +
 	"\n" +
 	"RoomRemove\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x10\n" +
 	"\x03ban\x18\x03 \x01(\bR\x03ban\x12\x14\n" +
-	"\x05until\x18\x04 \x01(\x04R\x05until\"J\n" +
+	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x1b\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"g\n" +
 	"\bRoomMute\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x14\n" +
-	"\x05until\x18\x03 \x01(\x04R\x05until\"\x1d\n" +
+	"\x05until\x18\x03 \x01(\x04R\x05until\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x1d\n" +
 	"\aRoomEnd\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\"}\n" +
 	"\vRoomMembers\x12\x12\n" +
@@ -9821,13 +9890,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06Delete\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04user\x18\x03 \x01(\tR\x04user\"k\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\"\x88\x01\n" +
 	"\x05React\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x10\n" +
 	"\x03key\x18\x03 \x01(\tR\x03key\x12\x10\n" +
 	"\x03end\x18\x04 \x01(\bR\x03end\x12\x12\n" +
-	"\x04user\x18\x05 \x01(\tR\x04user\"h\n" +
+	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientId\"h\n" +
 	"\aReacted\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x121\n" +

@@ -115,7 +115,14 @@ func act[M any](name, http string, of func(*wire.Command) M, check func(Caller, 
 // room is a command for a room that lasts, which is given it and answers in the words of the protocol. id is what names the room, and the
 // client's id of what is to be done once, if there is one.
 func room[M any](name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, id func(Caller, M) (string, string)) *Command {
-	l := core(name, http, of, upgraded(name, check))
+	l := core(name, http, of, upgraded(name, func(from Caller, m M) *Fault {
+		if _, client := id(from, m); client != "" {
+			if _, good := ClientID(client); !good {
+				return Bad("client_id: want a UUIDv7 or a ULID").In(name)
+			}
+		}
+		return check(from, m)
+	}))
 	l.room = func(from Caller, c *wire.Command) string { room, _ := id(from, of(c)); return room }
 	ask := l.asks[0]
 	l.asks[0] = func(from Caller, c *wire.Command) *link.Up {

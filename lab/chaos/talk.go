@@ -76,7 +76,7 @@ func (l *load) makeRoom(ctx context.Context, all []*talker) bool {
 	room := all[0].room
 	body := fmt.Sprintf(`{"room":%q,"members":["%s"],"settings":{"join":"everyone"}}`, room, strings.Join(users, `","`))
 	var made struct{ Room string }
-	if !l.ask(ctx, http.MethodPost, "/v1/rooms", body, &made) || !l.setMember(ctx, all[0], "moderator") {
+	if !l.ask(ctx, http.MethodPost, "/v1/rooms", body, &made) || !l.promote(ctx, all[0]) {
 		return false
 	}
 	for _, t := range all {
@@ -85,14 +85,11 @@ func (l *load) makeRoom(ctx context.Context, all []*talker) bool {
 	return true
 }
 
-// setMember has the application give somebody a role; "": none.
-func (l *load) setMember(ctx context.Context, t *talker, role string) bool {
-	path, body := "/v1/rooms/"+t.room+"/members", fmt.Sprintf(`{"users":[%q],"role":%q}`, t.name, role)
-	if role == "" {
-		path, body = path+"/remove", fmt.Sprintf(`{"users":[%q]}`, t.name)
-	}
+// promote has the application make somebody a moderator.
+func (l *load) promote(ctx context.Context, t *talker) bool {
 	var now struct{ Room string }
-	return l.ask(ctx, http.MethodPost, path, body, &now)
+	body := fmt.Sprintf(`{"users":[%q],"role":"moderator"}`, t.name)
+	return l.ask(ctx, http.MethodPost, "/v1/rooms/"+t.room+"/members", body, &now)
 }
 
 func (t *talker) live(work, ctx context.Context) {
@@ -130,9 +127,7 @@ func (t *talker) listen(visit context.Context, client *sdk.Client) {
 	for m, err := range client.Room(t.room).Messages(visit, t.read) {
 		if err != nil {
 			if visit.Err() == nil && !unknown(err) {
-				t.l.note(func() {
-					t.l.crashes = append(t.l.crashes, fmt.Sprintf("%v: %s reads no more: %v", t.l.now(), t.name, err))
-				})
+				t.failed("reads no more", err)
 			}
 			return
 		}
@@ -185,18 +180,18 @@ func (t *talker) act(ctx, visit context.Context, client *sdk.Client, rnd *rand.R
 		t.list(visit, client)
 	case t.others != nil:
 		other := t.others[rnd.IntN(len(t.others))]
-		other.change(ctx, func(in bool) error {
+		other.change(func(in bool) error {
 			if in {
-				return client.AddMembers(visit, t.room, "", other.name)
+				return client.AddMembers(ctx, t.room, "", other.name)
 			}
-			return client.RemoveMembers(visit, t.room, other.name)
+			return client.RemoveMembers(ctx, t.room, other.name)
 		})
 	default:
-		t.change(ctx, func(in bool) error {
+		t.change(func(in bool) error {
 			if in {
-				return client.JoinRoom(visit, t.room)
+				return client.JoinRoom(ctx, t.room)
 			}
-			return client.QuitRoom(visit, t.room)
+			return client.QuitRoom(ctx, t.room)
 		})
 	}
 }
@@ -226,20 +221,23 @@ func (t *talker) list(visit context.Context, client *sdk.Client) {
 	}
 }
 
-// change makes the talker a member, or ends that. If its outcome is not known the application does it, until it is.
-func (t *talker) change(ctx context.Context, try func(in bool) error) {
+// change makes the talker a member, or ends that. The client stays until it knows the outcome: what is given up may
+// happen at any later time.
+func (t *talker) change(try func(in bool) error) {
 	if !t.changing.TryLock() {
 		return
 	}
 	defer t.changing.Unlock()
 	in := !t.l.ledger.begins(t.room, t.name)
-	role := ""
-	if in {
-		role = "member"
-	}
-	if try(in) == nil || t.l.setMember(ctx, t, role) {
+	if err := try(in); err == nil {
 		t.l.ledger.ends(t.room, t.name, in)
+	} else if !errors.Is(err, context.Canceled) {
+		t.failed("cannot come or go", err)
 	}
+}
+
+func (t *talker) failed(what string, err error) {
+	t.l.note(func() { t.l.crashes = append(t.l.crashes, fmt.Sprintf("%v: %s %s: %v", t.l.now(), t.name, what, err)) })
 }
 
 // standing compares, when all is quiet, what servers say of rooms that last with what is known.

@@ -6,7 +6,7 @@ import { type MusterEvents, Target } from "./events.js";
 import { compare } from "./frame.js";
 import { grow } from "./growing.js";
 import { blank } from "./log.js";
-import { once } from "./once.js";
+import { type RoomMethod, once } from "./once.js";
 import type { CreateOptions, MusterOptions, PublishOptions, SendOptions } from "./options.js";
 import { Outbox, positionIn } from "./outbox.js";
 import { hidden, listen } from "./page.js";
@@ -306,6 +306,10 @@ export class Muster extends Target<MusterEvents> {
   /** Makes a room that lasts, with members and a log of what they say. This user is its owner. */
   createRoom({ client_id, signal, ...how }: CreateOptions): Promise<wire.RoomState> {
     return once(this.#session, "room.create", how, { client_id, signal });
+  }
+  /** Changes the members of such a room, its settings or its document: once, whatever fails meanwhile. */
+  change<M extends RoomMethod>(method: M, params: Omit<Params<M>, "client_id">): Promise<Answer<M>> {
+    return once(this.#session, method, params, {});
   }
   /**
    * Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have for

@@ -8,8 +8,10 @@ import { messageId } from "./tab.js";
 const OUTBOX_FULL = 127;
 
 /** The commands with a client_id, for which the same one is the same thing, and those that may come twice. */
-type Stored = "publish" | "send" | "edit" | "room.create" | "delete" | "react" | "append";
-const WITHOUT_ID: Stored[] = ["delete", "react", "append"];
+type Stored = "publish" | "send" | "edit" | "room.create" | "delete" | "react" | "append" | RoomMethod;
+/** The commands that change the members of a room, or the room. */
+export type RoomMethod = "room.join" | "room.quit" | "room.add" | "room.remove" | "room.mute" | "room.set";
+const WITHOUT_ID: Stored[] = ["delete", "append"];
 
 /**
  * @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one id, on new sockets

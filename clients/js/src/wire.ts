@@ -475,6 +475,8 @@ export interface RoomSet {
   document?: RoomDocument;
   /** Only if ver is this still. Else CONFLICT, with the room as it is in data. */
   if_ver?: number;
+  /** If given, as for send: it is done once, however late a copy of it comes. */
+  client_id?: string;
 }
 
 /** RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default. */
@@ -502,11 +504,15 @@ export interface RoomSettings {
 /** RoomJoin makes this user a member, if the room's settings let it. */
 export interface RoomJoin {
   room: string;
+  /** If given, as for send: it is done once, however late a copy of it comes. */
+  client_id?: string;
 }
 
 /** RoomQuit ends this user's membership. It also takes back a request to join. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member. */
 export interface RoomQuit {
   room: string;
+  /** If given, as for send: it is done once, however late a copy of it comes. */
+  client_id?: string;
 }
 
 /** RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out. */
@@ -516,6 +522,8 @@ export interface RoomAdd {
   users: string[];
   /** member, moderator or owner. Absent: member, and who is one already keeps its role. A room has one owner: the one before becomes a moderator. */
   role?: "member" | "moderator" | "owner";
+  /** If given, as for send: it is done once, however late a copy of it comes. */
+  client_id?: string;
 }
 
 /** RoomRemove ends memberships, and declines requests to join. Moderators remove those who have no role but member. */
@@ -527,6 +535,8 @@ export interface RoomRemove {
   ban?: boolean;
   /** When the ban ends; absent: never. */
   until?: number;
+  /** If given, as for send: it is done once, however late a copy of it comes. */
+  client_id?: string;
 }
 
 /** RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it. */
@@ -536,6 +546,8 @@ export interface RoomMute {
   users: string[];
   /** When they may write again; absent: now. */
   until?: number;
+  /** If given, as for send: it is done once, however late a copy of it comes. */
+  client_id?: string;
 }
 
 /** RoomEnd ends a room, for its owner or the application: it has no members any more, and what was said there is gone. For 25 hours its id answers EXPIRED, so that nothing that was on its way to it arrives in another room. */
@@ -645,6 +657,8 @@ export interface React {
   end?: boolean;
   /** Instead of room: see send. */
   user?: string;
+  /** If given, as for send: it is done once, however late a copy of it comes. */
+  client_id?: string;
 }
 
 /** Reacted is all reactions that a message has. */

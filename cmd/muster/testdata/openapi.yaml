@@ -2579,6 +2579,9 @@ paths:
               additionalProperties: false
               description: RoomSet changes settings and document of a room. Moderators change the parts public and members, the owner all but server.
               properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
                 document:
                   additionalProperties: false
                   description: "What is to change of each part, as a JSON merge patch (RFC 7386): members that are null go."
@@ -3128,6 +3131,9 @@ paths:
               additionalProperties: false
               description: RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out.
               properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
                 role:
                   description: "member, moderator or owner. Absent: member, and who is one already keeps its role. A room has one owner: the one before becomes a moderator."
                   enum:
@@ -3296,6 +3302,9 @@ paths:
               additionalProperties: false
               description: RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it.
               properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
                 until:
                   description: "When they may write again; absent: now."
                   type: integer
@@ -3374,6 +3383,9 @@ paths:
                 ban:
                   description: They cannot join again, members or not. Without it a ban ends.
                   type: boolean
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
                 until:
                   description: "When the ban ends; absent: never."
                   type: integer
@@ -4292,6 +4304,9 @@ paths:
               additionalProperties: false
               description: React puts a reaction of this user on a message, or takes it away. A member has one for each key.
               properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
                 end:
                   description: Take it away.
                   type: boolean

@@ -1,0 +1,48 @@
+package chat
+
+import (
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// once does a command with a client id that writes no message. Doing it twice in a row would change nothing, but a copy
+// that has waited in a frozen edge comes after what its sender did next: a quit after the join that followed.
+func (s *step) once() Reply {
+	at, sent := sentRow(s.in.User, s.in.ID), &Sent{}
+	switch known := s.made() && s.rows.Get(at, sent); {
+	case known && sent.Digest != s.in.Digest:
+		return reused()
+	case known:
+		return s.doneBefore()
+	case idExpired(s.in.ID, s.now):
+		return expired()
+	}
+	r := s.command()
+	if r.Code == core.OK {
+		s.put(at, &Sent{At: s.now, Digest: s.in.Digest})
+	}
+	return r
+}
+
+// doneBefore answers with how things are now, if the caller may still know.
+func (s *step) doneBefore() Reply {
+	state, r := s.get().Wire.GetRoomGet(), &wire.Reply{}
+	if state == nil {
+		return Reply{}
+	}
+	switch m := s.in.Wire.Method.(type) {
+	case *wire.Command_RoomJoin:
+		r.Body = &wire.Reply_RoomJoin{RoomJoin: state}
+	case *wire.Command_RoomAdd:
+		r.Body = &wire.Reply_RoomAdd{RoomAdd: state}
+	case *wire.Command_RoomRemove:
+		r.Body = &wire.Reply_RoomRemove{RoomRemove: state}
+	case *wire.Command_RoomSet:
+		r.Body = &wire.Reply_RoomSet{RoomSet: state}
+	case *wire.Command_React:
+		offset := m.React.Offset
+		all := withOwn(s.message(offset, s.member(s.in.User)).GetSaid().GetReactions(), s.ownKeys(offset))
+		r.Body = &wire.Reply_React{React: &wire.Reacted{Room: s.id, Offset: offset, Reactions: all}}
+	}
+	return Reply{Wire: r}
+}
