@@ -136,6 +136,16 @@ func (t *tail) miss() {
 	t.tell()
 }
 
+// doubt drops what was pushed behind an offset, as it may be of a log that is lost.
+func (t *tail) doubt(after uint64) {
+	t.mu.Lock()
+	some := len(t.list) > 0 && t.list[len(t.list)-1].Offset > after
+	t.mu.Unlock()
+	if some {
+		t.miss()
+	}
+}
+
 func (t *tail) tell() {
 	if t.news != nil {
 		close(t.news)
@@ -191,11 +201,14 @@ func (r *Room) Messages(ctx context.Context, after Position) iter.Seq2[RoomMessa
 				}
 				continue
 			}
-			if news == nil {
+			if epoch := after.Epoch; news == nil {
 				for m, err := range r.c.log(ctx, r.name, &after) {
 					if r.isLeft() || !yield(m, err) || err != nil {
 						return
 					}
+				}
+				if epoch != "" && epoch != after.Epoch {
+					r.tail.doubt(after.Offset)
 				}
 				continue
 			}

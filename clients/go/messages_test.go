@@ -279,3 +279,26 @@ func TestCast(t *testing.T) {
 		p.end()
 	})
 }
+
+// What was pushed before the servers lost it is not given after the page that tells of that.
+func TestPushesOfALostLog(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), `,"done":true`)
+		r, given := enterRoom(t, c, p, ""), make(chan string, 9)
+		go func() {
+			for m := range r.Messages(t.Context(), Position{"1", 1}) {
+				given <- string(m.Body)
+			}
+		}()
+		asked := p.read().Id
+		p.push(`"messages":[{"room":"team:a","offset":2,"body":"lost"}]`)
+		p.send(`{"id":%d,"history":{"room":"team:a","epoch":"2","began":1,"from":2,"to":1}}`, asked)
+		if synctest.Wait(); len(given) > 0 {
+			t.Error("given:", <-given)
+		} else {
+			p.read() // it asks the log instead
+		}
+		c.Close()
+		p.end()
+	})
+}
