@@ -41,7 +41,11 @@ func (w *world) ask(user string, c *wire.Command) Output {
 // step gives the room an input. Its entries follow each other.
 func (w *world) step(in *Input) Output {
 	w.t.Helper()
-	out := Restore(w.id, w.rows, 1).Step(w.now, in, w.rows)
+	return w.take(Restore(w.id, w.rows, 1).Step(w.now, in, w.rows))
+}
+
+func (w *world) take(out Output) Output {
+	w.t.Helper()
 	w.rows.Put(out.Puts)
 	if out.NotDue == w.due {
 		w.due = 0
