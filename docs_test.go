@@ -95,8 +95,8 @@ func TestNamedFiles(t *testing.T) {
 	})
 }
 
-// TestMaps wants the doc.go of a large package to say where to read what. It need not name every file, so that a new one is a
-// change of one file; but most.
+// TestMaps wants the doc.go of a large package to say where to read what. It need not name every file, so that a new
+// one is a change of one file; but most.
 func TestMaps(t *testing.T) {
 	files := map[string][]string{}
 	sourceFiles(t, func(file string) {

@@ -29,13 +29,15 @@ fi
 
 # Proxies are unpacked: Debian would start what it installs.
 if [ ! -d bin/proxies ]; then
-  command -v apt-get >/dev/null 2>&1 || { echo "make test runs the proxies of Debian: start it there, or in a container" >&2; exit 1; }
+  command -v apt-get >/dev/null 2>&1 ||
+    { echo "make test runs the proxies of Debian: start it there, or in a container" >&2; exit 1; }
   rm -rf bin/proxies.new
   mkdir -p bin/proxies.new
   cd bin/proxies.new
   # With the libraries that this machine lacks, whatever its release calls them.
   fetch() {
-    packages=$(apt-get install --print-uris --reinstall -qq --no-install-recommends nginx haproxy caddy | sed 's/^[^ ]* \([^_ ]*\)_.*/\1/')
+    packages=$(apt-get install --print-uris --reinstall -qq --no-install-recommends nginx haproxy caddy |
+      sed 's/^[^ ]* \([^_ ]*\)_.*/\1/')
     # shellcheck disable=SC2086 # a list of words
     [ -n "$packages" ] && apt-get download -qq $packages
   }

@@ -36,7 +36,8 @@ func TestBehind(t *testing.T) {
 	})
 }
 
-// TestSlowCommits: a core whose commits take long takes less at a time, and as much as before when they are quick again.
+// TestSlowCommits: a core whose commits take long takes less at a time, and as much as before when they are quick
+// again.
 func TestSlowCommits(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e, body := c.edges[0], `"`+strings.Repeat("x", 15_000)+`"`

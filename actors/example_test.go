@@ -9,7 +9,8 @@ import (
 	"muster/actors/link"
 )
 
-// An edgeEnd is the edge's end of a link: it is given the handle to send by, beats that say what the core leads, and messages.
+// An edgeEnd is the edge's end of a link: it is given the handle to send by, beats that say what the core leads, and
+// messages.
 type edgeEnd struct {
 	up      chan link.Uplink
 	beats   chan *link.Beat

@@ -42,8 +42,8 @@ func (s *shardActor) askNaming(answer *link.Answer, app string, w *link.Naming) 
 	}
 }
 
-// markNamesTold notes that a shard that is still empty has told everybody who is named. One that is not may have been led by a core of the
-// first release, which tells nobody, as long as records are written in its version.
+// markNamesTold notes that a shard that is still empty has told everybody who is named. One that is not may have been
+// led by a core of the first release, which tells nobody, as long as records are written in its version.
 func (s *shardActor) markNamesTold() {
 	_, told, err := s.node.store.Get(s.shard, row.NamesToldKey())
 	s.must(err)

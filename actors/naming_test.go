@@ -109,7 +109,8 @@ func TestWhoNamesInParts(t *testing.T) {
 	})
 }
 
-// While cores are upgraded, one of the first release may lead a shard that was empty before, and tells nobody who is named there.
+// While cores are upgraded, one of the first release may lead a shard that was empty before, and tells nobody who is
+// named there.
 func TestWhoNamesAfterAnOlderCore(t *testing.T) {
 	onDisk(t, 1, Config{Records: func() uint8 { return 1 }}, func(c *cluster, d *disk) {
 		pass(5 * time.Second)

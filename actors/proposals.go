@@ -278,8 +278,8 @@ func sizeOf(w *Write) int { return 8 + len(w.Key) + len(w.End) + len(w.Value) }
 // otherwise wait for seconds, and the node's heartbeats with it.
 const maxBytesInFlight = 1 << 20
 
-// quickCommit is up to when a node takes that much. Where commits take longer, because processors or disks lack, it takes as much
-// less, down to an eighth: else it would have work for seconds, for which its heartbeats wait, too.
+// quickCommit is up to when a node takes that much. Where commits take longer, because processors or disks lack, it
+// takes as much less, down to an eighth: else it would have work for seconds, for which its heartbeats wait, too.
 const quickCommit = 50 * time.Millisecond
 
 // bytesInFlight is a sum over the shards of a node.
@@ -462,10 +462,12 @@ func closedReply(d *link.Down) *link.Down {
 	const why = "the shard closed before it was known"
 	switch b := d.GetBody().(type) {
 	case *link.Down_Attached:
-		return &link.Down{Body: &link.Down_Attached{Attached: &link.Attached{Call: b.Attached.Call, App: b.Attached.App, User: b.Attached.User,
-			Conn: b.Attached.Conn, Code: link.Code_UNKNOWN_OUTCOME, Message: why}}}
+		return &link.Down{Body: &link.Down_Attached{Attached: &link.Attached{Call: b.Attached.Call, App: b.Attached.App,
+			User: b.Attached.User, Conn: b.Attached.Conn, Code: link.Code_UNKNOWN_OUTCOME, Message: why}}}
 	case *link.Down_Acted:
-		return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Call: b.Acted.Call, Conn: b.Acted.Conn, Code: link.Code_UNKNOWN_OUTCOME, Message: why}}}
+		return &link.Down{Body: &link.Down_Acted{
+			Acted: &link.Acted{Call: b.Acted.Call, Conn: b.Acted.Conn, Code: link.Code_UNKNOWN_OUTCOME, Message: why},
+		}}
 	}
 	return nil
 }

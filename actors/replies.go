@@ -42,7 +42,8 @@ func (s *shardActor) canRefuse(t *transfer, now time.Time) bool {
 func (s *shardActor) giveOutcome(t *transfer, limit bool, now time.Time) {
 	a := t.held
 	if limit && t.stored.From.Kind != "" {
-		s.tellOwn(t.stored.From, &chat.Input{Refused: &chat.Tell{To: t.stored.To, What: toldOf(t.stored.Told)}}, nil, now)
+		s.tellOwn(t.stored.From, &chat.Input{Refused: &chat.Tell{To: t.stored.To, What: toldOf(t.stored.Told)}}, nil,
+			now)
 		if limit = false; a != nil {
 			r := a.reply.GetActed()
 			r.Code, r.Refused = link.Code_LIMIT, append(r.Refused, t.stored.To.User)
@@ -52,7 +53,8 @@ func (s *shardActor) giveOutcome(t *transfer, limit bool, now time.Time) {
 	if limit && a != nil && a.up.GetAct().GetRelations().GetEach() {
 		r := a.reply.GetActed()
 		r.Refused, r.Message = append(r.Refused, t.stored.To.User), "blocks by others"
-		s.step(presence.Deliver{Key: t.stored.From.Key, In: presence.TransferRefused{To: t.stored.To.User, What: t.stored.What}}, nil, now)
+		s.step(presence.Deliver{Key: t.stored.From.Key,
+			In: presence.TransferRefused{To: t.stored.To.User, What: t.stored.What}}, nil, now)
 		limit = false
 	}
 	if limit {
@@ -61,7 +63,8 @@ func (s *shardActor) giveOutcome(t *transfer, limit bool, now time.Time) {
 			up, a.up = a.up, nil
 		}
 		k := t.stored.From.Key
-		s.step(presence.Deliver{Key: k, In: presence.TransferRefused{To: t.stored.To.User, What: t.stored.What}}, up, now)
+		s.step(presence.Deliver{Key: k, In: presence.TransferRefused{To: t.stored.To.User, What: t.stored.What}}, up,
+			now)
 		return
 	}
 	if a == nil {
@@ -73,8 +76,8 @@ func (s *shardActor) giveOutcome(t *transfer, limit bool, now time.Time) {
 	}
 }
 
-// releaseHeld answers what has waited for long, once a second. A contact or a block is what it is, and a push will tell if that
-// changes; of a wish to be notified nothing else would.
+// releaseHeld answers what has waited for long, once a second. A contact or a block is what it is, and a push will tell
+// if that changes; of a wish to be notified nothing else would.
 func (s *shardActor) releaseHeld(now time.Time) {
 	rest := s.transfers.held[:0]
 	for _, a := range s.transfers.held {

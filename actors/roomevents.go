@@ -24,7 +24,9 @@ func (s *shardActor) proposeRoomEvents(p *proposal, room core.Key, said []*wire.
 	}
 	for _, m := range said {
 		if what := chat.EventType(m); what != "" {
-			s.proposeEvent(p, room, presence.Event{Type: what, At: unixMs(int64(m.At)), JSON: strconv.FormatUint(m.Offset, 10)})
+			s.proposeEvent(p, room, presence.Event{
+				Type: what, At: unixMs(int64(m.At)), JSON: strconv.FormatUint(m.Offset, 10),
+			})
 		}
 	}
 }

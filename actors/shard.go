@@ -372,7 +372,8 @@ func (s *shardActor) containPanic() {
 	n := s.node
 	n.stats.Panics.Add(1)
 	n.stats.Reopened.Add(1)
-	n.cfg.Logger.Error("shard actor panicked; shard reopens", "shard", s.shard, "panic", r, "stack", string(debug.Stack()))
+	n.cfg.Logger.Error("shard actor panicked; shard reopens", "shard", s.shard, "panic", r,
+		"stack", string(debug.Stack()))
 	if s.out != nil {
 		s.out.cut()
 		s.stopAll()

@@ -22,8 +22,8 @@ func shrink(t *testing.T) (*script, func() bool) {
 	}
 }
 
-// TestTransferDuringChange gives a leadership away at each moment of a change of the members. The leader is ahead of the others by as much
-// as it can be. Both are over without waiting for any time-out.
+// TestTransferDuringChange gives a leadership away at each moment of a change of the members. The leader is ahead of
+// the others by as much as it can be. Both are over without waiting for any time-out.
 func TestTransferDuringChange(t *testing.T) {
 	for after := range 12 { // turns of the others
 		s, changed := shrink(t)
@@ -48,8 +48,8 @@ func TestTransferDuringChange(t *testing.T) {
 	}
 }
 
-// TestChangeIsConcluded has a transfer fail that did not wait for the change any more. The leader still ends the change, though nobody
-// writes.
+// TestChangeIsConcluded has a transfer fail that did not wait for the change any more. The leader still ends the
+// change, though nobody writes.
 func TestChangeIsConcluded(t *testing.T) {
 	s, changed := shrink(t)
 	s.lose = func(m Message) bool {

@@ -20,14 +20,16 @@ func (EntriesLost) event() {}
 
 func (l EntriesLost) err() error {
 	return &persistence.Error{Code: persistence.ErrOld, Text: fmt.Sprintf(
-		"it is an older copy, such as a snapshot that was put back: group %d ends at entry %d, and this node has acknowledged entry %d",
+		"it is an older copy, such as a snapshot that was put back: group %d ends at entry %d, and this node has "+
+			"acknowledged entry %d",
 		l.Group, l.Last, l.Confirmed)}
 }
 
 // lacksEntries finds that out: the commit index of a heartbeat is never beyond what its receiver has confirmed in the
 // sender's term.
 func (g *group) lacksEntries(m *raftpb.Message) bool {
-	if m.GetType() != raftpb.MsgHeartbeat || m.GetCommit() <= g.log.last || m.GetTerm() < g.raft.BasicStatus().GetTerm() {
+	if m.GetType() != raftpb.MsgHeartbeat || m.GetCommit() <= g.log.last ||
+		m.GetTerm() < g.raft.BasicStatus().GetTerm() {
 		return false
 	}
 	g.host.nextEvents = append(g.host.nextEvents, EntriesLost{Group: g.id, Last: g.log.last, Confirmed: m.GetCommit()})

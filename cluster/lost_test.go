@@ -19,7 +19,9 @@ func TestLackingWhatWasConfirmed(t *testing.T) {
 		t.Fatal(err)
 	}
 	beat := func(term, commit uint64) []Event {
-		s.host.Receive(2, 1, &raftpb.Message{Type: raftpb.MsgHeartbeat.Enum(), From: new(uint64(2)), To: new(uint64(1)), Term: &term, Commit: &commit})
+		s.host.Receive(2, 1, &raftpb.Message{
+			Type: raftpb.MsgHeartbeat.Enum(), From: new(uint64(2)), To: new(uint64(1)), Term: &term, Commit: &commit,
+		})
 		return slices.DeleteFunc(s.settle(), func(e Event) bool { _, ok := e.(EntriesLost); return !ok })
 	}
 	if es := beat(st.Term+1, st.Last); len(es) > 0 {

@@ -6,10 +6,11 @@ import (
 )
 
 const (
-	paceOver   = 5 * time.Second // how long syncs are watched for one verdict
-	paceSyncs  = 3               // with fewer there is none
-	slowSync   = 100 * time.Millisecond
-	slowFor    = 20 * time.Second       // a disk stays slow after the last verdict, so that leaderships do not go to and fro
+	paceOver  = 5 * time.Second // how long syncs are watched for one verdict
+	paceSyncs = 3               // with fewer there is none
+	slowSync  = 100 * time.Millisecond
+	// a disk stays slow after the last verdict, so that leaderships do not go to and fro
+	slowFor    = 20 * time.Second
 	longSync   = 200 * time.Millisecond // makes an election take seconds
 	falterTime = 5 * time.Second        // after a long one
 )
@@ -43,6 +44,6 @@ func (p *pace) synced(now time.Time, took time.Duration) {
 
 func (p *pace) isSlow(now time.Time) bool { return now.UnixNano() < p.slow.Load() }
 
-// falters says that leaderships had better stay: elections may take seconds, and nobody knows yet whether other disks are
-// better. Once the disk counts as slow the plan for the cluster does.
+// falters says that leaderships had better stay: elections may take seconds, and nobody knows yet whether other disks
+// are better. Once the disk counts as slow the plan for the cluster does.
 func (p *pace) falters(now time.Time) bool { return now.UnixNano() < p.long.Load() && !p.isSlow(now) }

@@ -52,6 +52,8 @@ func TestTransferWhileTheDiskFalters(t *testing.T) {
 		t.Errorf("while it falters: %v", err)
 	}
 	n.engine.pace.slow.Store(time.Now().Add(time.Hour).UnixNano())
-	eventually(t, "it is known to be slow, and the other one is heard", func() bool { return n.engine.Transfer(0, to) == nil })
+	eventually(t, "it is known to be slow, and the other one is heard", func() bool {
+		return n.engine.Transfer(0, to) == nil
+	})
 	eventually(t, "given away", func() bool { return c.leader(0).id == to })
 }

@@ -21,7 +21,9 @@ func TestSpare(t *testing.T) {
 	seq, term := uint64(0), s.open[1]
 	propose := func(size int) error {
 		seq++
-		return s.hosts[1].Propose(0, term, seq, 0, []persistence.Op{{Key: []byte{byte(seq)}, Value: make([]byte, size)}})
+		return s.hosts[1].Propose(0, term, seq, 0, []persistence.Op{
+			{Key: []byte{byte(seq)}, Value: make([]byte, size)},
+		})
 	}
 	rows := func(id uint64) int { return len(s.disks[id].group(1).rows) }
 	pass := func(d time.Duration) { s.run(d, func() bool { return false }) }
@@ -80,8 +82,8 @@ func (d noCompaction) Create(name string, c vfs.DiskWriteCategory) (vfs.File, er
 	return d.FS.Create(name, c)
 }
 
-// TestFollowerSpares has tables pile up on the disk of a follower. It stores no more before Pebble holds its writes up, still answers its
-// leader, which needs it, and goes on when the disk has caught up.
+// TestFollowerSpares has tables pile up on the disk of a follower. It stores no more before Pebble holds its writes up,
+// still answers its leader, which needs it, and goes on when the disk has caught up.
 func TestFollowerSpares(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, 3, 1, nil)

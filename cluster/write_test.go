@@ -10,7 +10,8 @@ import (
 	"muster/persistence"
 )
 
-// TestSlowDisks has all disks take 0.4 s for a write. Nobody loses a leadership over it, and what is proposed is committed.
+// TestSlowDisks has all disks take 0.4 s for a write. Nobody loses a leadership over it, and what is proposed is
+// committed.
 func TestSlowDisks(t *testing.T) {
 	s := newScript(t, &raftpb.ConfState{Voters: []uint64{1, 2, 3}})
 	s.lead(1)
@@ -32,7 +33,8 @@ func TestSlowDisks(t *testing.T) {
 	}
 }
 
-// TestWriteTakesLong holds up the writes of all nodes. Reads and pings are answered meanwhile; pings no more when a disk hangs.
+// TestWriteTakesLong holds up the writes of all nodes. Reads and pings are answered meanwhile; pings no more when a
+// disk hangs.
 func TestWriteTakesLong(t *testing.T) {
 	for _, hangs := range []bool{false, true} {
 		var slow atomic.Bool

@@ -53,7 +53,8 @@ func TestTicks(t *testing.T) {
 }
 
 func TestReceiptsObeyTheAudience(t *testing.T) {
-	for _, hide := range []string{`"audience":{"receipts":{"rule":"only","users":["cat"]}}`, `"block":{"add":["ann"]}`} {
+	for _, hide := range []string{`"audience":{"receipts":{"rule":"only","users":["cat"]}}`,
+		`"block":{"add":["ann"]}`} {
 		chatting(t, func(t *testing.T, w *world, ann, bob, cat *client) {
 			bob.asks(hide)
 			bob.asks(ack(2))

@@ -113,7 +113,8 @@ func visibleSet(ids []string) map[string]bool {
 }
 
 // replies cuts what was gathered into frames of bounded size. reply makes the n-th reply of presences and pending ids.
-func (g *collector) replies(s *socket, reply func(n int, p []*wire.Presence, pending []string, done bool) *wire.Reply) (list [][]byte) {
+func (g *collector) replies(s *socket,
+	reply func(n int, p []*wire.Presence, pending []string, done bool) *wire.Reply) (list [][]byte) {
 	presences, pending := g.presences(), g.pending
 	for n := 0; ; n++ {
 		size, i, j := 0, 0, 0

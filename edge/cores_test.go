@@ -97,9 +97,9 @@ type member struct {
 // cluster is several cores and one edge in one process. Its embedded world has no core of its own.
 type cluster struct {
 	world
-	cores []*member
-	term  uint64
-	home  [link.Shards]*member
+	cores  []*member
+	term   uint64
+	home   [link.Shards]*member
 	leader [link.Shards]atomic.Pointer[actors.Node] // the same, for the cores
 }
 

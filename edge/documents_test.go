@@ -162,8 +162,8 @@ func firstGo(device string) *wire.Connect {
 	}
 }
 
-// The first release of the Go client drops lines with JSON deeper than it knows, and its outbox would stand still. It gets all that is
-// less deep.
+// The first release of the Go client drops lines with JSON deeper than it knows, and its outbox would stand still. It
+// gets all that is less deep.
 func TestFirstGoClient(t *testing.T) {
 	w := newWorld(t)
 	old, later := w.dial(), w.dial()

@@ -70,7 +70,8 @@ func (s *socket) byName() int {
 	return n
 }
 
-// setFollowing makes the session watch its user's contacts, or no longer. g, which is about to be answered, waits for them.
+// setFollowing makes the session watch its user's contacts, or no longer. g, which is about to be answered, waits for
+// them.
 func (h *hub) setFollowing(s *socket, on bool, g *collector) {
 	s.set(isFollowing, on)
 	if !on {
@@ -85,8 +86,8 @@ func (h *hub) setFollowing(s *socket, on bool, g *collector) {
 	h.follow(s, g)
 }
 
-// follow watches the contacts as they are now. Contacts that change later are told by the core; but what it told on a link that broke
-// is lost, so it is asked anew on the next.
+// follow watches the contacts as they are now. Contacts that change later are told by the core; but what it told on a
+// link that broke is lost, so it is asked anew on the next.
 func (h *hub) follow(s *socket, g *collector) {
 	g.add()
 	before := s.user.related
@@ -145,9 +146,10 @@ func (h *hub) listContacts(s *socket, after string, all []string, then func(all 
 		}
 		then(all, after != "", true)
 	})
-	h.upSoon(s.user.shard, call, &link.Up{Body: &link.Up_Ask{Ask: &link.Ask{Call: call, App: key.App, What: &link.Ask_Contacts{
-		Contacts: &link.ContactsPage{User: key.User, After: after, Limit: wire.MaxContactsPage},
-	}}}})
+	h.upSoon(s.user.shard, call,
+		&link.Up{Body: &link.Up_Ask{Ask: &link.Ask{Call: call, App: key.App, What: &link.Ask_Contacts{
+			Contacts: &link.ContactsPage{User: key.User, After: after, Limit: wire.MaxContactsPage},
+		}}}})
 }
 
 // seen reports that the user may see the contact, and wants to.

@@ -108,7 +108,8 @@ func TestFollowContacts(t *testing.T) {
 				befriend(w, true, "eve")
 				expect("a new contact after it", desk, "carl:online eve:online")
 				phone.raw(`{"id":90,"watch":{"add":["carl"],"replace":true}}`)
-				phone.users = map[string]wire.State{"eve": wire.State_STATE_ONLINE} // a client knows whom it does not want any more
+				// a client knows whom it does not want any more
+				phone.users = map[string]wire.State{"eve": wire.State_STATE_ONLINE}
 				expect("another list", phone, "carl:online eve:online")
 				phone.raw(`{"id":91,"watch":{"contacts":false}}`)
 				expect("no longer", phone, "carl:online")

@@ -84,7 +84,9 @@ func (h *hub) dropFollower(f *followed, s *socket) {
 	delete(h.followerAt, followKey{f, s})
 	if f.followers = slices.Delete(f.followers, last, last+1); last == 0 {
 		delete(h.shards[f.shard].followed, f.key)
-		h.up(f.shard, &link.Up{Body: &link.Up_Follow{Follow: &link.Follow{App: f.key.App, Rooms: []string{f.key.User}}}})
+		h.up(f.shard, &link.Up{
+			Body: &link.Up_Follow{Follow: &link.Follow{App: f.key.App, Rooms: []string{f.key.User}}},
+		})
 	}
 }
 

@@ -25,9 +25,9 @@ var (
 	noHost   = regexp.MustCompile("^\\^|[$+`“”‘’]|\\.\\.")
 )
 
-// ParseOrigin reads a setting: an origin such as https://app.example, or a host; * and the rest of path.Match allowed within a
-// name. It returns the pattern that matches what browsers send, which is lower case, in ASCII and without default port. What no
-// page can have is an error.
+// ParseOrigin reads a setting: an origin such as https://app.example, or a host; * and the rest of path.Match allowed
+// within a name. It returns the pattern that matches what browsers send, which is lower case, in ASCII and without
+// default port. What no page can have is an error.
 func ParseOrigin(text string) (string, error) {
 	text = strings.ToLower(strings.TrimSpace(text))
 	if text == opaque || strings.HasPrefix(text, "file:") {
@@ -60,7 +60,8 @@ func ParseOrigin(text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if n, err := strconv.ParseUint(port, 10, 16); port != "" && (err != nil || n == 0) && !strings.ContainsAny(port, "*?[") {
+	if n, err := strconv.ParseUint(port, 10, 16); port != "" && (err != nil || n == 0) &&
+		!strings.ContainsAny(port, "*?[") {
 		return "", errors.New("the port is no number from 1 to 65535")
 	}
 	switch port = strings.TrimLeft(port, "0"); {

@@ -18,18 +18,20 @@ import (
 // An origin is understood as it was meant, and matches what a browser sends for that page; or it is refused.
 func TestOrigins(t *testing.T) {
 	for text, pages := range map[string]string{
-		"https://app.example":        "https://app.example -http://app.example -https://app.example:8443 -https://app.example.evil.test",
-		"https://app.example/":       "https://app.example",
-		"https://app.example:443":    "https://app.example -http://app.example",
-		"https://app.example:443/":   "https://app.example",
-		"http://app.example:80":      "http://app.example -https://app.example",
-		"app.example:443":            "https://app.example -http://app.example",
-		"https://app.example:0443":   "https://app.example",
-		"HTTPS://App.Example":        "https://app.example",
-		"wss://app.example":          "https://app.example",
-		"app.example":                "https://app.example http://app.example -https://x.app.example -null",
-		"app.example:8080":           "http://app.example:8080 -http://app.example",
-		"*.app.example":              "https://a.app.example https://a.b.app.example -https://app.example -https://evil.test/.app.example",
+		"https://app.example": "https://app.example -http://app.example -https://app.example:8443 " +
+			"-https://app.example.evil.test",
+		"https://app.example/":     "https://app.example",
+		"https://app.example:443":  "https://app.example -http://app.example",
+		"https://app.example:443/": "https://app.example",
+		"http://app.example:80":    "http://app.example -https://app.example",
+		"app.example:443":          "https://app.example -http://app.example",
+		"https://app.example:0443": "https://app.example",
+		"HTTPS://App.Example":      "https://app.example",
+		"wss://app.example":        "https://app.example",
+		"app.example":              "https://app.example http://app.example -https://x.app.example -null",
+		"app.example:8080":         "http://app.example:8080 -http://app.example",
+		"*.app.example": "https://a.app.example https://a.b.app.example -https://app.example " +
+			"-https://evil.test/.app.example",
 		"https://*.app.example:443":  "https://a.app.example",
 		"https://shop-[0-9].example": "https://shop-7.example -https://shop-x.example",
 		"localhost:*":                "http://localhost:3000 -http://evil.test:3000",
@@ -60,10 +62,11 @@ func TestOrigins(t *testing.T) {
 		_ = e.Close()
 	}
 	for _, text := range []string{
-		"", "https://", "https://app.example/chat", "https://me@app.example", "https://app.example:port", "https://app.example:70000",
-		"https:/app.example", "https:app.example", ".app.example", "https://[app", "https://app example", "/", "https://app.example#x",
-		`^https://app\.example$`, `app\.example$`, "https://[a-z]+.example", "https://app..example", "$ORIGIN",
-		"origin:https://app.example", "“https://app.example”", "`https://app.example`",
+		"", "https://", "https://app.example/chat", "https://me@app.example", "https://app.example:port",
+		"https://app.example:70000", "https:/app.example", "https:app.example", ".app.example", "https://[app",
+		"https://app example", "/", "https://app.example#x", `^https://app\.example$`, `app\.example$`,
+		"https://[a-z]+.example", "https://app..example", "$ORIGIN", "origin:https://app.example",
+		"“https://app.example”", "`https://app.example`",
 	} {
 		if p, err := edge.ParseOrigin(text); err == nil {
 			t.Errorf("%q is taken for %q", text, p)
@@ -78,7 +81,8 @@ func TestOwnOrigin(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	for host, page := range map[string]string{"Muster.test": "https://muster.test", "muster.test:443": "https://muster.test", "muster.test:80": "http://muster.test"} {
+	for host, page := range map[string]string{"Muster.test": "https://muster.test",
+		"muster.test:443": "https://muster.test", "muster.test:80": "http://muster.test"} {
 		r := httptest.NewRequest("GET", "http://muster.test"+wire.Path, nil)
 		r.Host = host
 		r.Header.Set("Origin", page)
@@ -98,11 +102,22 @@ func TestLoopbackOrigins(t *testing.T) {
 		}
 		defer e.Close()
 		for page, here := range map[string]bool{
-			"http://localhost:3000": true, "https://localhost": true, "http://LOCALHOST:5173": true, "http://app.localhost:3000": true,
-			"http://127.0.0.1:3000": true, "https://127.8.0.1:8443": true, "http://[::1]:3000": true,
-			"http://0.0.0.0:3000": true, "http://[::]:3000": true, // as python -m http.server prints it
-			"https://app.example": false, "http://localhost.evil.test": false, "http://127.0.0.1.evil.test:3000": false,
-			"http://evil.test/localhost": false, "http://localhost@evil.test": false, "http://192.168.1.7:3000": false, "null": false,
+			"http://localhost:3000":           true,
+			"https://localhost":               true,
+			"http://LOCALHOST:5173":           true,
+			"http://app.localhost:3000":       true,
+			"http://127.0.0.1:3000":           true,
+			"https://127.8.0.1:8443":          true,
+			"http://[::1]:3000":               true,
+			"http://0.0.0.0:3000":             true,
+			"http://[::]:3000":                true, // as python -m http.server prints it
+			"https://app.example":             false,
+			"http://localhost.evil.test":      false,
+			"http://127.0.0.1.evil.test:3000": false,
+			"http://evil.test/localhost":      false,
+			"http://localhost@evil.test":      false,
+			"http://192.168.1.7:3000":         false,
+			"null":                            false,
 		} {
 			if got := handshake(e, page); (got != http.StatusForbidden) != (here && dev) {
 				t.Errorf("loopback %v: a page of %s got %d", dev, page, got)

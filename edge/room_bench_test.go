@@ -10,7 +10,8 @@ import (
 	"muster/actors/presence"
 )
 
-// Room is one change of an occupant to 50 subscribers over loopback sockets; blocked: one of them has a block with another occupant.
+// Room is one change of an occupant to 50 subscribers over loopback sockets; blocked: one of them has a block with
+// another occupant.
 func BenchmarkRoom(b *testing.B) {
 	b.Run("plain", func(b *testing.B) { benchRoom(b, false) })
 	b.Run("blocked", func(b *testing.B) { benchRoom(b, true) })
@@ -43,11 +44,15 @@ func benchRoom(b *testing.B, blocked bool) {
 	}
 	n := roomShard(presence.Key{App: "default", User: "r"})
 	change := func(v uint64, user string, sight uint64) {
-		r.core.say(n, &link.Down{Body: &link.Down_RoomChange{RoomChange: &link.RoomChange{App: "default", Room: "r", Version: v, Count: 2,
-			Update: []*link.Occupant{{User: user, State: uint32(1 + v%3), Sight: sight}}}}})
+		r.core.say(n,
+			&link.Down{Body: &link.Down_RoomChange{RoomChange: &link.RoomChange{App: "default", Room: "r",
+				Version: v, Count: 2, Update: []*link.Occupant{{User: user, State: uint32(1 + v%3), Sight: sight}}}}})
 	}
 	wait := func() { // until all that was said is done with
-		if _, err := r.edge.Call(b.Context(), &link.Up{Shard: n, Body: &link.Up_Room{Room: &link.RoomCommand{App: "default", Room: "r", What: &link.RoomCommand_List{List: true}}}}); err != nil {
+		if _, err := r.edge.Call(b.Context(),
+			&link.Up{Shard: n,
+				Body: &link.Up_Room{Room: &link.RoomCommand{App: "default", Room: "r",
+					What: &link.RoomCommand_List{List: true}}}}); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -39,9 +39,11 @@ func asks(acts []*link.Act) string {
 	return strings.Join(list, "\n")
 }
 
-// What a client can set of its user over the socket, a backend can over HTTP, and the other way round, in the same words.
+// What a client can set of its user over the socket, a backend can over HTTP, and the other way round, in the same
+// words.
 func TestSocketAndHTTPDoTheSame(t *testing.T) {
-	paths := map[string]string{"status": "status", "claim": "claims", "audience": "audience", "block": "blocks", "notify_when": "notify_when", "contact": "contacts/bob", "device": "devices/d"}
+	paths := map[string]string{"status": "status", "claim": "claims", "audience": "audience", "block": "blocks",
+		"notify_when": "notify_when", "contact": "contacts/bob", "device": "devices/d"}
 	for _, c := range []struct {
 		method, params string
 		refused        bool
@@ -58,7 +60,8 @@ func TestSocketAndHTTPDoTheSame(t *testing.T) {
 		{"claim", `{"id":"Schicht 7/früh","source":"calendar","activity":[1]}`, false},
 		{"claim", `{"state":"dnd"}`, true},
 		{"claim", `{"id":"c","state":"offline"}`, true},
-		{"audience", `{"state":{"rule":"only","users":["bob"]},"grant":[{"to":"bob","fields":["state","devices"],"ttl_ms":60000}]}`, false},
+		{"audience", `{"state":{"rule":"only","users":["bob"]},"grant":[{"to":"bob","fields":["state","devices"],` +
+			`"ttl_ms":60000}]}`, false},
 		{"audience", `{"grant":[{"to":"bob","fields":["state"],"ttl_ms":0}]}`, false},
 		{"audience", `{"grant":[{"to":"bob","ttl_ms":0}]}`, false},
 		{"audience", `{"grant":[{"to":"bob","fields":["state"]}]}`, true},

@@ -14,7 +14,8 @@ import (
 
 // The first release of the Go client reads application JSON that is nested 16 deep, and drops a line with a
 // deeper value: an outbox would stand still there. It gets null for what is deeper, which fits whatever a program
-// reads into. It is known by the User-Agent of Go itself and by what its connect always says; later ones have a User-Agent of their own.
+// reads into. It is known by the User-Agent of Go itself and by what its connect always says; later ones have a
+// User-Agent of their own.
 
 // shallowest is how deep a line is at least that has a value which is too deep: the field of a presence in a push.
 const shallowest = 4 + request.ShallowDepth + 1

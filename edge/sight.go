@@ -11,8 +11,8 @@ import (
 	"muster/clients/wire"
 )
 
-// Most occupants are seen alike by everyone: what changes of them is encoded once for all sockets. Of the others, who have a sight, the
-// shard of the occupant says what each subscriber sees; sockets that see the same share a frame.
+// Most occupants are seen alike by everyone: what changes of them is encoded once for all sockets. Of the others, who
+// have a sight, the shard of the occupant says what each subscriber sees; sockets that see the same share a frame.
 
 // lastSight is what a subscriber was last told of an occupant who is not seen alike by all.
 type lastSight struct {
@@ -31,7 +31,8 @@ type sights map[looked]presence.Sight
 
 type looked struct{ user, by string }
 
-// step is something that a room's subscribers are told. It waits for those before it, and until it is known who sees what.
+// step is something that a room's subscribers are told. It waits for those before it, and until it is known who sees
+// what.
 type step struct {
 	users   []string
 	lookers func() []looker
@@ -86,7 +87,9 @@ func (h *hub) advance(app string, r *roomHere) {
 
 const (
 	lookAgain = 250 * time.Millisecond
-	lookFor   = 5 * time.Second // longer than a shard settles; then what was known holds, and who is new is shown to nobody, until the shard has another leader
+	// longer than a shard settles; then what was known holds, and who is new is shown to nobody, until the shard has
+	// another leader
+	lookFor = 5 * time.Second
 )
 
 // look asks the shards of the users what each looker sees. A shard that moves is asked again.
@@ -122,11 +125,14 @@ func (e *Edge) lookAt(ctx context.Context, app string, n uint32, users []string,
 		ask.Watchers, ask.Hidden = append(ask.Watchers, l.user), append(ask.Hidden, l.hidden)
 	}
 	for {
-		d, err := e.Call(ctx, &link.Up{Shard: n, Body: &link.Up_Ask{Ask: &link.Ask{App: app, What: &link.Ask_Sights{Sights: ask}}}})
+		d, err := e.Call(ctx, &link.Up{
+			Shard: n, Body: &link.Up_Ask{Ask: &link.Ask{App: app, What: &link.Ask_Sights{Sights: ask}}},
+		})
 		switch a := d.GetAnswer(); {
 		case err == nil && a.GetCode() == link.Code_OK && len(a.GetSights()) == len(users)*len(by):
 			return a.Sights
-		case a.GetCode() == link.Code_BAD_REQUEST: // a core of the minor version before leads it now, which takes all to be seen alike
+			// a core of the minor version before leads it now, which takes all to be seen alike
+		case a.GetCode() == link.Code_BAD_REQUEST:
 			return nil
 		}
 		select {
@@ -180,7 +186,8 @@ func seenBy(user string, all []*link.Occupant, found sights) (list []*link.Occup
 }
 
 // listTo words what a core says of a room for a socket, in its turn.
-func (h *hub) listTo(s *socket, r *roomHere, room string, d *link.Down, then func(*wire.RoomWindowReply, *wire.Error, map[string]lastSight)) {
+func (h *hub) listTo(s *socket, r *roomHere, room string, d *link.Down,
+	then func(*wire.RoomWindowReply, *wire.Error, map[string]lastSight)) {
 	reply, err := roomReply(room, d)
 	all, user := d.GetRoom().GetOccupants(), s.user.key.User
 	if err != nil || reply.Ver == nil {
@@ -212,7 +219,8 @@ func (t *seat) asAll(c *link.RoomChange) bool {
 		return true
 	}
 	known := func(o *link.Occupant) bool { _, ok := t.sees[o.User]; return ok }
-	return t.blind == 0 && !c.All && !slices.ContainsFunc(c.Enter, known) && !slices.ContainsFunc(c.Update, known) && !slices.ContainsFunc(c.Leave, known)
+	return t.blind == 0 && !c.All && !slices.ContainsFunc(c.Enter, known) && !slices.ContainsFunc(c.Update, known) &&
+		!slices.ContainsFunc(c.Leave, known)
 }
 
 // own is a change as the seat's user sees it; nil if it sees none.
@@ -314,7 +322,8 @@ func (h *hub) tellRoom(term uint64, r *roomHere, c *link.RoomChange, found sight
 
 func roomPush(term uint64, c *link.RoomChange) *wire.Push {
 	p := &wire.RoomPush{
-		Room: c.Room, Ver: []uint64{term, c.Version}, Enter: occupantsOf(c.Enter), Update: occupantsOf(c.Update), Count: c.Count, All: c.All,
+		Room: c.Room, Ver: []uint64{term, c.Version}, Enter: occupantsOf(c.Enter), Update: occupantsOf(c.Update),
+		Count: c.Count, All: c.All,
 	}
 	for _, o := range c.Leave {
 		p.Leave = append(p.Leave, &wire.RoomLeft{User: o.User, Reason: wire.LeaveReason(o.Reason)})

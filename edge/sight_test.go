@@ -81,7 +81,8 @@ func (o *occupant) sees() string {
 func doAct(w *world, user string, a *link.Act) {
 	w.t.Helper()
 	a.App, a.User = app, user
-	if d, err := w.edge.Call(w.t.Context(), &link.Up{Shard: shardOf(user), Body: &link.Up_Act{Act: a}}); err != nil || d.GetActed().GetCode() != link.Code_OK {
+	if d, err := w.edge.Call(w.t.Context(), &link.Up{Shard: shardOf(user), Body: &link.Up_Act{Act: a}}); err != nil ||
+		d.GetActed().GetCode() != link.Code_OK {
 		w.t.Fatal(d, err)
 	}
 }
@@ -102,7 +103,8 @@ func roomOverHTTP(t *testing.T, w *world) string {
 	return rec.Body.String()
 }
 
-// Everyone in a room sees who is in it, but for blocks. Who sees somebody's state and typing elsewhere sees them there, too, and nobody else.
+// Everyone in a room sees who is in it, but for blocks. Who sees somebody's state and typing elsewhere sees them there,
+// too, and nobody else.
 func TestRoomShowsWhatMayBeSeen(t *testing.T) {
 	for _, hubs := range []int{1, 4} {
 		inBubble(t, func(t *testing.T, w *world) {
@@ -114,7 +116,9 @@ func TestRoomShowsWhatMayBeSeen(t *testing.T) {
 			}
 			ann, bob, cat, dan := occupies(w, "ann"), occupies(w, "bob"), occupies(w, "cat"), occupies(w, "dan")
 			expect("all are plain", bob, "ann:online bob:online cat:online dan:online")
-			doAct(w, "cat", &link.Act{What: &link.Act_Import{Import: &link.Import{Rows: []*link.ContactRow{{User: "ann", From: true}}}}})
+			doAct(w, "cat", &link.Act{
+				What: &link.Act_Import{Import: &link.Import{Rows: []*link.ContactRow{{User: "ann", From: true}}}},
+			})
 			cat.raw(`{"audience":{"state":{"rule":"contacts"},"typing":{"rule":"contacts"}}}`)
 			expect("no contact", bob, "ann:online bob:online cat:offline dan:online")
 			expect("a contact", ann, "ann:online bob:online cat:online dan:online")
@@ -148,7 +152,11 @@ func TestRoomShowsWhatMayBeSeen(t *testing.T) {
 			dan.status("away")
 			expect("who blocks", bob, "ann:online bob:online cat:offline")
 			expect("another", ann, "ann:online bob:online cat:dnd dan:away")
-			r := bob.reply(bob.send(&wire.Command{Method: &wire.Command_RoomWindow{RoomWindow: &wire.RoomWindow{Room: "r"}}})).GetRoomWindow()
+			r := bob.reply(
+				bob.send(
+					&wire.Command{Method: &wire.Command_RoomWindow{
+						RoomWindow: &wire.RoomWindow{Room: "r"},
+					}})).GetRoomWindow()
 			if r.GetCount() != 3 || len(r.GetOccupants()) != 3 {
 				t.Errorf("bob asks for the room: %v", r)
 			}
@@ -165,7 +173,10 @@ func TestRoomShowsWhatMayBeSeen(t *testing.T) {
 			expect("another leader", ann, "ann:online bob:online cat:dnd dan:away eve:online")
 			bob.raw(`{"block":{"remove":["dan"]}}`)
 			expect("no block any more", bob, "ann:online bob:online cat:offline dan:away eve:online")
-			doAct(w, "cat", &link.Act{What: &link.Act_Import{Import: &link.Import{Rows: []*link.ContactRow{{User: "ann"}, {User: "eve", From: true}}}}})
+			doAct(w,
+				"cat", &link.Act{What: &link.Act_Import{
+					Import: &link.Import{Rows: []*link.ContactRow{{User: "ann"}, {User: "eve", From: true}}},
+				}})
 			expect("no contact any more", ann, "ann:online bob:online cat:offline dan:away eve:online")
 			expect("a new contact", eve, "ann:online bob:online cat:dnd dan:away eve:online")
 			cat.raw(`{"audience":{"state":{"rule":"everyone"},"typing":{"rule":"everyone"}}}`)
@@ -180,7 +191,8 @@ func TestEnteringBesideABlock(t *testing.T) {
 		ann, bob := occupies(w, "ann"), occupies(w, "bob")
 		ann.raw(`{"block":{"add":["bob"]}}`)
 		bob.sees()
-		for _, before := range []string{`{"room.leave":{"room":"r"}}`, `{"room.enter":{"room":"r","enter_only":true}}`} {
+		for _, before := range []string{`{"room.leave":{"room":"r"}}`,
+			`{"room.enter":{"room":"r","enter_only":true}}`} {
 			for _, step := range []struct {
 				by   *occupant
 				line string

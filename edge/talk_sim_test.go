@@ -38,7 +38,7 @@ type talker struct {
 
 type toldEntry struct {
 	to *talker // nil: in a list
-	at uint64 // Unix ms
+	at uint64  // Unix ms
 	*wire.RoomMessage
 }
 
@@ -47,7 +47,8 @@ func (k *talk) connect(p *talker) {
 		p.ws.CloseNow()
 	}
 	p.client, p.heads = k.dial(), map[string]uint64{}
-	k.say(p, `"connect":{"token":%q,"device_id":"d","attempt":%d,"conversations":%v}`, p.name, attempts.Add(1), p.follows)
+	k.say(p, `"connect":{"token":%q,"device_id":"d","attempt":%d,"conversations":%v}`,
+		p.name, attempts.Add(1), p.follows)
 }
 
 func (k *talk) say(p *talker, format string, args ...any) {

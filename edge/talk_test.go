@@ -139,11 +139,12 @@ func TestConfinedToken(t *testing.T) {
 			zoe.asks(command)
 		}
 		for _, command := range []string{
-			`"send":{"room":"team:a",$id,"body":1}`, `"send":{"user":"ann",$id,"body":1}`, `"history":{"room":"team:a"}`,
-			`"histories":{"rooms":[{"room":"support:1"},{"room":"team:a"}]}`, `"room.window":{"room":"page"}`,
-			`"room.enter":{"room":"support"}`, `"watch":{"add":["ann"]}`, `"query":{"users":["ann"]}`, `"contacts":{}`,
-			`"contact":{"user":"ann","action":"subscribe"}`, `"notify_when":{"user":"ann"}`, `"typing":{"user":"ann"}`,
-			`"room.create":{"kind":"team",$id}`, `"room.create":{"kind":"support",$id,"members":["ann"]}`,
+			`"send":{"room":"team:a",$id,"body":1}`, `"send":{"user":"ann",$id,"body":1}`,
+			`"history":{"room":"team:a"}`, `"histories":{"rooms":[{"room":"support:1"},{"room":"team:a"}]}`,
+			`"room.window":{"room":"page"}`, `"room.enter":{"room":"support"}`, `"watch":{"add":["ann"]}`,
+			`"query":{"users":["ann"]}`, `"contacts":{}`, `"contact":{"user":"ann","action":"subscribe"}`,
+			`"notify_when":{"user":"ann"}`, `"typing":{"user":"ann"}`, `"room.create":{"kind":"team",$id}`,
+			`"room.create":{"kind":"support",$id,"members":["ann"]}`,
 		} {
 			zoe.asks(command, "confined")
 		}

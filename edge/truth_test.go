@@ -19,18 +19,21 @@ import (
 func (w *world) act(user string, a *link.Act) {
 	w.t.Helper()
 	a.App, a.User = app, user
-	if d, err := w.edge.Call(w.t.Context(), &link.Up{Shard: shardOf(user), Body: &link.Up_Act{Act: a}}); err != nil || d.GetActed().GetCode() != link.Code_OK {
+	if d, err := w.edge.Call(w.t.Context(), &link.Up{Shard: shardOf(user), Body: &link.Up_Act{Act: a}}); err != nil ||
+		d.GetActed().GetCode() != link.Code_OK {
 		w.t.Fatal(d, err)
 	}
 }
 
-// A status text says nothing about the state: neither to others, of whom the calendar says more, nor in one's own claims.
+// A status text says nothing about the state: neither to others, of whom the calendar says more, nor in one's own
+// claims.
 func TestStatusText(t *testing.T) {
 	inBubble(t, func(t *testing.T, w *world) {
 		b := user(w, "b", "a")
 		a := user(w, "a")
 		w.act("a", &link.Act{What: &link.Act_Claim{Claim: &link.Claim{
-			Id: "meeting", Source: "calendar", State: uint32(presence.DND), Text: "meeting", Priority: -1, Durable: true,
+			Id: "meeting", Source: "calendar", State: uint32(presence.DND), Text: "meeting",
+			Priority: -1, Durable: true,
 		}}})
 		b.sees("a", dnd)
 		for _, state := range []string{"", "online"} {
@@ -39,7 +42,10 @@ func TestStatusText(t *testing.T) {
 			if p := b.sees("a", dnd); p.Text != text {
 				t.Errorf("b sees %v", p)
 			}
-			self := a.push(func(p *wire.Push) bool { c := p.Self.GetClaims(); return len(c) == 2 && c[0].Text == text }).Self
+			self := a.push(func(p *wire.Push) bool {
+				c := p.Self.GetClaims()
+				return len(c) == 2 && c[0].Text == text
+			}).Self
 			if self.Claims[0].State != "" || self.Claims[1].State != "dnd" || self.Presence.State != dnd {
 				t.Errorf("a sees %v", self)
 			}
@@ -47,19 +53,24 @@ func TestStatusText(t *testing.T) {
 	})
 }
 
-// Input is what a person does: commands that only a person gives bring an idle device back, what programs do by themselves does not.
+// Input is what a person does: commands that only a person gives bring an idle device back, what programs do by
+// themselves does not.
 func TestInput(t *testing.T) {
 	id := func() string { return uuid.Must(uuid.NewV7()).String() }
 	for name, c := range map[string]struct {
 		say   func() string
 		state wire.State
 	}{
-		"activity":          {func() string { return `"activity":{}` }, online},
-		"status online":     {func() string { return `"status":{"state":"online"}` }, online},
-		"status text":       {func() string { return `"status":{"text":"back"}` }, online},
-		"typing":            {func() string { return `"typing":{"user":"b"}` }, online},
-		"a message":         {func() string { return `"publish":{"user":"b","body":1,"client_id":"` + id() + `"}` }, online},
-		"a receipt":         {func() string { return `"publish":{"user":"b","body":1,"class":"presence","client_id":"` + id() + `"}` }, away},
+		"activity":      {func() string { return `"activity":{}` }, online},
+		"status online": {func() string { return `"status":{"state":"online"}` }, online},
+		"status text":   {func() string { return `"status":{"text":"back"}` }, online},
+		"typing":        {func() string { return `"typing":{"user":"b"}` }, online},
+		"a message": {func() string {
+			return `"publish":{"user":"b","body":1,"client_id":"` + id() + `"}`
+		}, online},
+		"a receipt": {func() string {
+			return `"publish":{"user":"b","body":1,"class":"presence","client_id":"` + id() + `"}`
+		}, away},
 		"the end of typing": {func() string { return `"typing":{"user":"b","stop":true}` }, away},
 		"a query":           {func() string { return `"query":{"users":["b"]}` }, away},
 		"a claim":           {func() string { return `"claim":{"id":"x","source":"game","state":"away"}` }, away},
@@ -74,7 +85,9 @@ func TestInput(t *testing.T) {
 					t.Fatal(asJSON(r))
 				}
 				time.Sleep(time.Second)
-				r := b.reply(b.send(&wire.Command{Method: &wire.Command_Query{Query: &wire.Query{Users: []string{"a"}}}}))
+				r := b.reply(b.send(&wire.Command{
+					Method: &wire.Command_Query{Query: &wire.Query{Users: []string{"a"}}},
+				}))
 				if p := r.GetQuery().Presences[0]; p.State != c.state {
 					t.Errorf("a is %v", p)
 				}
@@ -113,9 +126,11 @@ func TestReconnectIsNoInput(t *testing.T) {
 		"resumed when it was forgotten": {"", time.Hour, &wire.Connect{SessionId: "x"}, away},
 		"without the session":           {"", time.Second, &wire.Connect{}, away},
 		"there was input meanwhile":     {"", time.Minute, &wire.Connect{SessionId: "x", IdleMs: &idle}, online},
-		"away by hand":                  {`{"activity":{}}` + "\n" + `{"activity":{"away":true}}`, time.Second, &wire.Connect{SessionId: "x"}, away},
-		"away by hand, and said":        {`{"activity":{}}`, time.Second, &wire.Connect{SessionId: "x", IdleMs: &idle, Away: true}, away},
-		"signed out and in":             {`{"bye":{}}`, time.Second, &wire.Connect{}, online},
+		"away by hand": {`{"activity":{}}` + "\n" + `{"activity":{"away":true}}`, time.Second,
+			&wire.Connect{SessionId: "x"}, away},
+		"away by hand, and said": {`{"activity":{}}`, time.Second,
+			&wire.Connect{SessionId: "x", IdleMs: &idle, Away: true}, away},
+		"signed out and in": {`{"bye":{}}`, time.Second, &wire.Connect{}, online},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, w *world) {
@@ -148,7 +163,9 @@ func TestReconnectIsNoInput(t *testing.T) {
 				}
 				a.raw(`{"activity":{}}`)
 				time.Sleep(time.Second)
-				r := b.reply(b.send(&wire.Command{Method: &wire.Command_Query{Query: &wire.Query{Users: []string{"a"}}}}))
+				r := b.reply(b.send(&wire.Command{
+					Method: &wire.Command_Query{Query: &wire.Query{Users: []string{"a"}}},
+				}))
 				if p := r.GetQuery().Presences[0]; p.State != online {
 					t.Errorf("after input a is %v", p)
 				}
@@ -157,7 +174,8 @@ func TestReconnectIsNoInput(t *testing.T) {
 	}
 }
 
-// Hiding looks like a goodbye, whatever came before: watchers, rooms and the application are told the same bytes at the same times.
+// Hiding looks like a goodbye, whatever came before: watchers, rooms and the application are told the same bytes at the
+// same times.
 func TestHidingIsAGoodbye(t *testing.T) {
 	for name, before := range map[string]func(a, other *client){
 		"just now": func(*client, *client) {},
@@ -216,12 +234,17 @@ func TestHidingIsAGoodbye(t *testing.T) {
 	}
 }
 
-// observed is all that others are told of a user who goes: a watcher, one who is in a room with it, and the application.
+// observed is all that others are told of a user who goes: a watcher, one who is in a room with it, and the
+// application.
 func observed(t *testing.T, before, end func(a, other *client)) string {
 	var all strings.Builder
 	inBubble(t, func(t *testing.T, w *world) {
 		enter := func(c *client) {
-			if r := c.reply(c.send(&wire.Command{Method: &wire.Command_RoomEnter{RoomEnter: &wire.RoomEnter{Room: "r"}}})); r.GetError() != nil {
+			if r := c.reply(
+				c.send(
+					&wire.Command{Method: &wire.Command_RoomEnter{
+						RoomEnter: &wire.RoomEnter{Room: "r"},
+					}})); r.GetError() != nil {
 				t.Fatal(asJSON(r))
 			}
 		}
@@ -252,7 +275,8 @@ func observed(t *testing.T, before, end func(a, other *client)) string {
 		end(a, other)
 		time.Sleep(time.Until(began.Add(time.Hour)))
 		synctest.Wait()
-		d, err := w.edge.Call(t.Context(), &link.Up{Shard: shardOf("a"), Body: &link.Up_Query{Query: &link.Query{App: app, Users: []string{"a"}}}})
+		d, err := w.edge.Call(t.Context(),
+			&link.Up{Shard: shardOf("a"), Body: &link.Up_Query{Query: &link.Query{App: app, Users: []string{"a"}}}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,8 +14,8 @@ import (
 	"muster/clients/wire"
 )
 
-// While nodes of the build before are there, whatever names a user of a new kind, or has JSON deeper than they hand out, is refused for
-// now, and done later.
+// While nodes of the build before are there, whatever names a user of a new kind, or has JSON deeper than they hand
+// out, is refused for now, and done later.
 func TestNewKindsWaitForAllNodes(t *testing.T) {
 	var upgraded atomic.Bool
 	r := newRig(t, func(c *Config) { c.AnyUser, c.Auth = upgraded.Load, capToken{} })
@@ -54,7 +54,8 @@ func TestNewKindsWaitForAllNodes(t *testing.T) {
 	}
 	id, deep := 1, strings.Repeat("[", 17)+strings.Repeat("]", 17)
 	for _, command := range []string{
-		`"watch":{"add":["bob","Zoë"]}`, `"watch":{"remove":["Zoë"]}`, `"watch":{"visible":["Zoë"]}`, `"query":{"users":["Zoë"]}`,
+		`"watch":{"add":["bob","Zoë"]}`, `"watch":{"remove":["Zoë"]}`, `"watch":{"visible":["Zoë"]}`,
+		`"query":{"users":["Zoë"]}`,
 		`"publish":{"user":"Zoë","client_id":"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55","body":1}`,
 		`"contact":{"user":"Zoë","action":"subscribe"}`, `"block":{"add":["Zoë"]}`, `"block":{"remove":["Zoë"]}`,
 		`"notify_when":{"user":"Zoë"}`, `"audience":{"state":{"rule":"only","users":["Zoë"]}}`,
@@ -64,7 +65,8 @@ func TestNewKindsWaitForAllNodes(t *testing.T) {
 	} {
 		upgraded.Store(false)
 		id++
-		if e := ask(id, command); e.GetCode() != uint32(wire.CodeNotReady) || !e.GetRetryable() || e.GetRetryAfterMs() == 0 {
+		if e := ask(id, command); e.GetCode() != uint32(wire.CodeNotReady) || !e.GetRetryable() ||
+			e.GetRetryAfterMs() == 0 {
 			t.Errorf("%s: %v, want to be asked again later", command, e)
 		}
 		upgraded.Store(true)

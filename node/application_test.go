@@ -59,7 +59,8 @@ func TestCheckHook(t *testing.T) {
 		{"other", `{"allow":false}`, `"offset":2`, `{"allow":false}darn`},
 	} {
 		room := must(ann.CreateRoom(t.Context(), muster.NewRoom{Kind: c.kind}))
-		wires.say(fmt.Sprintf(`{"id":2,"send":{"room":%q,"client_id":%q,"body":%s,"preview":"darn"}}`, room, newID(), c.body))
+		wires.say(fmt.Sprintf(`{"id":2,"send":{"room":%q,"client_id":%q,"body":%s,"preview":"darn"}}`,
+			room, newID(), c.body))
 		answer, log := wires.until(`"id":2`), wholeLog(t.Context(), t, ann, room)
 		if last := log[len(log)-1]; !strings.Contains(answer, c.answer) || string(last.Body)+last.Preview != c.stored {
 			t.Errorf("%v: %s, and %+v", c, answer, last)
@@ -97,7 +98,8 @@ func TestRoomEvents(t *testing.T) {
 	must(0, ann.Delete(ctx, room, 2))
 	want := []string{"room.member ann 1", "room.message ann 2", "room.reaction  3", "room.edit ann 4"}
 	for range 40 {
-		want = append(want, fmt.Sprint("room.message ann ", must(ann.Send(ctx, room, strings.Repeat("x", 16000))).Offset))
+		want = append(want, fmt.Sprint("room.message ann ",
+			must(ann.Send(ctx, room, strings.Repeat("x", 16000))).Offset))
 	}
 	for _, event := range want {
 		select {
@@ -125,12 +127,14 @@ func TestExamples(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", dir, "../docs/examples/...").CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(ctx, "go", "build", "-o", dir,
+		"../docs/examples/...").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	n := start(t, node.Config{RoomEvents: []string{"*"}, APIKey: []string{backendKey}})
 	run := func(name string) (io.Writer, *bufio.Reader) {
-		c := exec.CommandContext(ctx, filepath.Join(dir, name), "-api", fmt.Sprint("http://", n.APIAddr()), "-key", backendKey)
+		c := exec.CommandContext(ctx, filepath.Join(dir, name), "-api", fmt.Sprint("http://", n.APIAddr()),
+			"-key", backendKey)
 		in, out := must(c.StdinPipe()), must(c.StdoutPipe())
 		must(0, c.Start())
 		t.Cleanup(func() { _ = c.Wait() })
@@ -147,7 +151,8 @@ func TestExamples(t *testing.T) {
 	room := must(ann.CreateRoom(ctx, muster.NewRoom{Kind: "team"}))
 	must(ann.EnterRoom(ctx, muster.RoomOptions{Room: room}))
 	must(ann.Send(ctx, room, map[string]string{"text": "@bot is it tea time?"}))
-	for poll := time.Tick(50 * time.Millisecond); !strings.Contains(search("ann why"), "Why do you ask: is it tea time?"); {
+	for poll := time.Tick(50 * time.Millisecond); !strings.Contains(search("ann why"),
+		"Why do you ask: is it tea time?"); {
 		<-poll // until ctx ends the program
 	}
 	if first, found := <-pieces, search("zoe why"); first.Text != "Why " || found != "[]\n" {

@@ -58,7 +58,8 @@ func TestChatOutlivesANode(t *testing.T) {
 	}
 }
 
-func awaitConversation(ctx context.Context, t *testing.T, c *muster.Client, room string, is func(muster.Conversation) bool) {
+func awaitConversation(ctx context.Context, t *testing.T, c *muster.Client, room string,
+	is func(muster.Conversation) bool) {
 	t.Helper()
 	for change := range c.ConversationList().Changes(ctx) {
 		if change.Conversation.Room == room && is(change.Conversation) {

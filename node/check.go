@@ -49,7 +49,8 @@ func (c *Config) Check() error {
 		return fmt.Errorf("data: no directory; write one, such as /var/lib/muster")
 	}
 	if !c.verifies() {
-		return fmt.Errorf("no key for client tokens: set --jwt-key, --jwt-key-file or --jwks-url, let `muster init` make one, or try it out with --dev")
+		return fmt.Errorf("no key for client tokens: set --jwt-key, --jwt-key-file or --jwks-url, let `muster init` " +
+			"make one, or try it out with --dev")
 	}
 	if len(c.APIKey) == 0 {
 		return fmt.Errorf("no key for the HTTP API: set --api-key, or try it out with --dev")
@@ -71,7 +72,8 @@ func (c *Config) checkDev() error {
 		host, _, _ := net.SplitHostPort(a.addr)
 		ip, err := netip.ParseAddr(host)
 		if host != "localhost" && (err != nil || !ip.IsLoopback()) {
-			return fmt.Errorf("%s: --dev uses well-known keys and so binds to loopback only; write 127.0.0.1:port or leave out --dev", a.name)
+			return fmt.Errorf("%s: --dev uses well-known keys and so binds to loopback only; write 127.0.0.1:port or "+
+				"leave out --dev", a.name)
 		}
 	}
 	return nil
@@ -125,7 +127,8 @@ func (c *Config) checkHooks() error {
 			return fmt.Errorf("webhook, audience-hook, check-hook: %q is not a URL; write https://app.example/hook", h)
 		}
 		if len(c.WebhookSecret) == 0 {
-			return fmt.Errorf("no secret to sign webhooks with: set --webhook-secret, whsec_ and at least 24 random bytes in base64")
+			return fmt.Errorf("no secret to sign webhooks with: set --webhook-secret, whsec_ and at least 24 random " +
+				"bytes in base64")
 		}
 	}
 	c.Events = c.Events || c.Webhook != "" || len(c.RoomEvents) > 0

@@ -80,7 +80,9 @@ func (n *Node) tellCluster(ctx context.Context, in *flags) (doc ClusterDoc, err 
 func (n *Node) aloneDoc() ClusterDoc {
 	id, name := n.durable.Store.Identity(), n.cfg.NodeName
 	doc := ClusterDoc{Cluster: id.Cluster, BornAt: id.BornAt, Meta: name, Records: uint8(n.writes.Load())}
-	node := NodeDoc{ID: nodeID(id.Node), Name: name, Role: n.cfg.Role, State: "active", Version: n.cfg.Version, Holds: link.Shards}
+	node := NodeDoc{
+		ID: nodeID(id.Node), Name: name, Role: n.cfg.Role, State: "active", Version: n.cfg.Version, Holds: link.Shards,
+	}
 	for shard := range uint32(link.Shards) {
 		leader, term := n.engine().Leader(shard)
 		d := ShardDoc{Shard: int(shard), Term: term, Voters: []string{name}, Learners: []string{}}
@@ -103,8 +105,8 @@ func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 	for _, n := range v.Nodes {
 		at[n.ID], names[n.ID] = len(doc.Nodes), n.Name
 		doc.Nodes = append(doc.Nodes, NodeDoc{
-			ID: nodeID(n.ID), Name: n.Name, State: n.State.String(), SinceAt: n.Since, Zone: n.Zone, Version: n.Version, Address: n.Gossip,
-			Waits: v.Waits[n.ID],
+			ID: nodeID(n.ID), Name: n.Name, State: n.State.String(), SinceAt: n.Since, Zone: n.Zone, Version: n.Version,
+			Address: n.Gossip, Waits: v.Waits[n.ID],
 		})
 	}
 	for _, m := range seen {
@@ -112,7 +114,8 @@ func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 			doc.Nodes[i].Role = roleName(m.Role)
 		} else if m.Role == gossip.Edge {
 			doc.Nodes = append(doc.Nodes, NodeDoc{
-				ID: nodeID(m.Node), Name: m.Name, Role: "edge", State: edgeWord(m), Zone: m.Zone, Version: m.Version, Address: m.Gossip,
+				ID: nodeID(m.Node), Name: m.Name, Role: "edge", State: edgeWord(m), Zone: m.Zone, Version: m.Version,
+				Address: m.Gossip,
 			})
 		}
 	}
@@ -126,7 +129,8 @@ func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 			}
 			continue
 		}
-		d := ShardDoc{Shard: sh.Shard, Leader: names[sh.Leader], Term: sh.Term, Voters: []string{}, Learners: []string{}, Lag: sh.Lag, Moving: sh.Move != nil}
+		d := ShardDoc{Shard: sh.Shard, Leader: names[sh.Leader], Term: sh.Term, Voters: []string{},
+			Learners: []string{}, Lag: sh.Lag, Moving: sh.Move != nil}
 		for _, n := range sh.Voters {
 			d.Voters = append(d.Voters, names[n])
 			doc.Nodes[at[n]].Holds++

@@ -19,12 +19,15 @@ func TestNoDrainWindow(t *testing.T) {
 // Odd keys of a configured set are named, and the others work.
 func TestOddKeysAreNamed(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "keys")
-	if err := os.WriteFile(file, []byte(`{"keys":[{"kty":"OKP","crv":"Ed448","x":"AA","kid":"odd"},{"kty":"oct","k":"`+strings.Repeat("a", 43)+`"}]}`), 0o600); err != nil {
+	if err := os.WriteFile(file,
+		[]byte(`{"keys":[{"kty":"OKP","crv":"Ed448","x":"AA","kid":"odd"},{"kty":"oct","k":"`+strings.Repeat("a", 43)+
+			`"}]}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	cfg := Config{JWTKeyFile: file}
 	list, skipped, err := cfg.keys()
-	if err != nil || len(list) != 1 || len(skipped) != 1 || !strings.Contains(skipped[0].Error(), `jwt-key-file: key 0, kid "odd"`) {
+	if err != nil || len(list) != 1 || len(skipped) != 1 ||
+		!strings.Contains(skipped[0].Error(), `jwt-key-file: key 0, kid "odd"`) {
 		t.Errorf("%d keys, %v (%v)", len(list), skipped, err)
 	}
 }

@@ -19,7 +19,8 @@ func (n *Node) startAudience() (err error) {
 		return nil
 	}
 	n.audience, err = hooks.NewAudience(hooks.AudienceConfig{
-		URL: n.cfg.AudienceHook, AllowHTTP: n.cfg.WebhookAllowHTTP, Secrets: secret.CleanAll(n.cfg.WebhookSecret), Now: n.clock.Now, Log: n.log,
+		URL: n.cfg.AudienceHook, AllowHTTP: n.cfg.WebhookAllowHTTP, Secrets: secret.CleanAll(n.cfg.WebhookSecret),
+		Now: n.clock.Now, Log: n.log,
 	})
 	if err != nil {
 		return fmt.Errorf("audience-hook: %w", err)
@@ -34,7 +35,8 @@ func (n *Node) startChecker() (check edge.Check, err error) {
 		return check, nil
 	}
 	secrets := secret.CleanAll(c.WebhookSecret)
-	if n.checker, err = hooks.NewChecker(c.CheckHook, c.WebhookAllowHTTP, secrets, c.CheckTimeout, n.clock.Now); err != nil {
+	if n.checker, err = hooks.NewChecker(c.CheckHook, c.WebhookAllowHTTP, secrets, c.CheckTimeout,
+		n.clock.Now); err != nil {
 		return check, fmt.Errorf("check-hook: %w", err)
 	}
 	return edge.Check{Kinds: c.checkedKinds(), Ask: n.checker.Ask}, nil
@@ -47,8 +49,9 @@ func (n *Node) startWebhook(core *actors.Node) (err error) {
 		return nil
 	}
 	n.webhook, err = hooks.New(hooks.Config{
-		URL: n.cfg.Webhook, AllowHTTP: n.cfg.WebhookAllowHTTP, Secrets: secret.CleanAll(n.cfg.WebhookSecret), Source: core,
-		Registerer: n.registry, Now: n.clock.Now, Log: n.log,
+		URL: n.cfg.Webhook, AllowHTTP: n.cfg.WebhookAllowHTTP,
+		Secrets: secret.CleanAll(n.cfg.WebhookSecret), Source: core, Registerer: n.registry,
+		Now: n.clock.Now, Log: n.log,
 	})
 	if err != nil {
 		return fmt.Errorf("webhook: %w", err)

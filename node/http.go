@@ -35,7 +35,8 @@ func openPort(ctx context.Context, name, addr string) (net.Listener, error) {
 	ln, err := listen.Open(ctx, addr, 0)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return nil, faultf("%s: %s is in use by another program; stop it or choose another port with --%s", name, addr, name)
+		return nil, faultf("%s: %s is in use by another program; stop it or choose another port with --%s",
+			name, addr, name)
 	case err != nil:
 		return nil, faultf("%s: cannot listen on %s: %w", name, addr, RootCause(err))
 	}

@@ -60,7 +60,8 @@ func (n *Node) leaving(shard uint32, to uint64, ready func()) {
 		ctx, cancel := context.WithTimeout(context.Background(), parting)
 		defer cancel()
 		if err := n.members.Leaving(ctx, shard, to); err != nil && !errors.Is(err, actors.ErrNotLeader) {
-			n.log.Warn("a shard's next leader may not know who has just left, or may come back", "shard", shard, "error", err)
+			n.log.Warn("a shard's next leader may not know who has just left, or may come back",
+				"shard", shard, "error", err)
 		}
 	}()
 }
@@ -71,11 +72,12 @@ const parting = 100 * time.Millisecond
 func (n *Node) startMembers(store *persistence.Store) (err error) {
 	c := n.cfg
 	n.members, err = members.Start(members.Config{
-		Name: c.NodeName, Version: c.Version, Zone: c.Zone, Core: c.core(), Edge: c.edge(), Bind: c.Bind, Advertise: c.Advertise,
-		GossipPort: c.GossipPort, ActorPort: c.ActorPort, RaftPort: c.RaftPort, Join: c.Join, Expect: c.Expect,
-		Secrets: c.Secrets, CA: c.ca, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock, Counters: n.tellCounters,
-		Wire: n.cfg.wire(), Records: n.cfg.Records(), Written: n.written, AnyUser: n.cfg.Newer >= 0, Fatal: n.cannotBelong,
-		Backup: n.writeBackup, Replay: n.replayHere, Quota: n.quotas.Cluster,
+		Name: c.NodeName, Version: c.Version, Zone: c.Zone, Core: c.core(), Edge: c.edge(), Bind: c.Bind,
+		Advertise: c.Advertise, GossipPort: c.GossipPort, ActorPort: c.ActorPort, RaftPort: c.RaftPort, Join: c.Join,
+		Expect: c.Expect, Secrets: c.Secrets, CA: c.ca, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
+		Counters: n.tellCounters, Wire: n.cfg.wire(), Records: n.cfg.Records(), Written: n.written,
+		AnyUser: n.cfg.Newer >= 0, Fatal: n.cannotBelong, Backup: n.writeBackup, Replay: n.replayHere,
+		Quota: n.quotas.Cluster,
 	})
 	return Fault(err)
 }

@@ -180,12 +180,14 @@ func (n *Node) Err() error {
 	if !n.broken {
 		return faultf("the server stopped: %w", n.failure)
 	}
-	for _, code := range []persistence.Code{persistence.ErrOld, persistence.ErrCopied, persistence.ErrCorrupt, persistence.ErrLost} {
+	for _, code := range []persistence.Code{persistence.ErrOld, persistence.ErrCopied, persistence.ErrCorrupt,
+		persistence.ErrLost} {
 		if errors.Is(n.failure, code) { // the disk will not get well
 			return StorageFault(n.cfg.Data, n.failure)
 		}
 	}
-	return faultf("the server stopped: %w; what was acknowledged is safe, start it again when the disk is well", n.failure)
+	return faultf("the server stopped: %w; what was acknowledged is safe, start it again when the disk is well",
+		n.failure)
 }
 
 func (n *Node) startCore() error {
@@ -202,10 +204,12 @@ func (n *Node) startCore() error {
 	cfg := actors.Config{
 		Name:     n.cfg.NodeName,
 		Presence: p,
-		Room:     room.Config{GraceGone: n.cfg.GraceGone, GraceSilence: n.cfg.GraceSilence, GraceDrain: n.cfg.GraceDrain},
-		Logger:   n.log,
-		Clock:    n.clock.Now,
-		Store:    n.durable, Behind: n.durable.Behind, EventsKept: n.cfg.EventsKeep, OnEvents: n.news,
+		Room: room.Config{
+			GraceGone: n.cfg.GraceGone, GraceSilence: n.cfg.GraceSilence, GraceDrain: n.cfg.GraceDrain,
+		},
+		Logger: n.log,
+		Clock:  n.clock.Now,
+		Store:  n.durable, Behind: n.durable.Behind, EventsKept: n.cfg.EventsKeep, OnEvents: n.news,
 		RoomEvents: n.cfg.RoomEvents,
 		Records:    func() uint8 { return uint8(n.writes.Load()) },
 	}
@@ -238,7 +242,8 @@ func (n *Node) startCore() error {
 // presence are the rules by which a user's state is made and shown.
 func (c *Config) presence() (*presence.Config, error) {
 	p := presence.DefaultConfig()
-	p.GraceGone, p.GraceSilence, p.GraceDrain, p.GraceInactive = c.GraceGone, c.GraceSilence, c.GraceDrain, c.GraceInactive
+	p.GraceGone, p.GraceSilence, p.GraceDrain, p.GraceInactive = c.GraceGone, c.GraceSilence, c.GraceDrain,
+		c.GraceInactive
 	p.GraceNodeLost = c.GraceSilence
 	if !c.StormGuard {
 		p.StormFloor = math.MaxUint64
@@ -270,9 +275,9 @@ func (n *Node) startVerifier(ctx context.Context) error {
 // edgeConfig has no zeros where they mean "not set" to the edge.
 func (n *Node) edgeConfig() edge.Config {
 	return edge.Config{
-		Node: n.cfg.NodeName, Auth: n.verifier, Origins: n.cfg.Origin, Loopback: n.cfg.Dev, AnyUser: n.anyUser, ClientRooms: n.cfg.ClientRooms,
-		PingInterval: n.cfg.Ping, PongTimeout: n.cfg.Pong, IdleAfter: n.cfg.AwayAfter, DrainWindow: max(n.cfg.DrainWindow, 1),
-		Limits:     n.cfg.Edge,
+		Node: n.cfg.NodeName, Auth: n.verifier, Origins: n.cfg.Origin, Loopback: n.cfg.Dev, AnyUser: n.anyUser,
+		ClientRooms: n.cfg.ClientRooms, PingInterval: n.cfg.Ping, PongTimeout: n.cfg.Pong, IdleAfter: n.cfg.AwayAfter,
+		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge,
 		Processors: n.cfg.Processors,
 		Clock:      n.clock.Now,
 		Log:        n.log,

@@ -50,10 +50,12 @@ func connect(t *testing.T, n *node.Node, user string, o muster.Options) *muster.
 func TestZeroConfig(t *testing.T) {
 	one, other := start(t, node.Config{}), start(t, node.Config{})
 	ann := connect(t, one, "ann", muster.Options{})
-	if who, err := connect(t, one, "bob", muster.Options{}).Query(t.Context(), "ann"); err != nil || who[0].State != "online" {
+	if who, err := connect(t, one, "bob", muster.Options{}).Query(t.Context(), "ann"); err != nil ||
+		who[0].State != "online" {
 		t.Errorf("ann is %+v (%v)", who, err)
 	}
-	if who, err := connect(t, other, "bob", muster.Options{}).Query(t.Context(), "ann"); err != nil || who[0].State != "offline" {
+	if who, err := connect(t, other, "bob", muster.Options{}).Query(t.Context(), "ann"); err != nil ||
+		who[0].State != "offline" {
 		t.Errorf("at the other node ann is %+v (%v)", who, err)
 	}
 	token, err := other.Token("ann")

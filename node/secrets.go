@@ -30,10 +30,12 @@ func secretsIn(file string) ([]string, error) {
 func checkSecrets(secrets []string) error {
 	for _, s := range secrets {
 		if err := secret.Check(s); err != nil {
-			return fmt.Errorf("cluster-secret: %w; write %d or more random bytes, such as from `openssl rand -base64 32`", err, minSecret)
+			return fmt.Errorf("cluster-secret: %w; write %d or more random bytes, such as from `openssl rand "+
+				"-base64 32`", err, minSecret)
 		}
 		if n := len(s); n < minSecret {
-			return fmt.Errorf("cluster-secret: %d bytes are too short; write %d or more random ones without commas, such as from `openssl rand -base64 32`", n, minSecret)
+			return fmt.Errorf("cluster-secret: %d bytes are too short; write %d or more random ones without commas, "+
+				"such as from `openssl rand -base64 32`", n, minSecret)
 		}
 	}
 	return nil

@@ -110,8 +110,10 @@ func (n *Node) checkClock(now time.Time) error {
 	}
 	n.clock.Committed(latest)
 	if behind := latest.Sub(now); behind > clockSlack {
-		n.log.Warn("the clock of this machine is behind what this node has stored: it is wrong now, or was ahead before",
-			"behind", behind.Round(time.Second), "clock", now.UTC().Format(time.RFC3339), "stored", latest.UTC().Format(time.RFC3339))
+		n.log.Warn("the clock of this machine is behind what this node has stored: it is wrong now, or "+
+			"was ahead before",
+			"behind", behind.Round(time.Second), "clock", now.UTC().Format(time.RFC3339),
+			"stored", latest.UTC().Format(time.RFC3339))
 	}
 	return nil
 }
@@ -127,13 +129,16 @@ var advice = map[persistence.Code]string{
 	persistence.ErrReadOnly: "make it writable for this user, or choose another directory with --data",
 	persistence.ErrDiskFull: "make room on the disk and start again; nothing that was acknowledged is lost",
 	persistence.ErrCorrupt:  rebuild,
-	persistence.ErrOld:      "do not start on this one: put the newest copy back, or start with an empty directory, and the node joins its cluster anew",
-	persistence.ErrCopied:   "for one more node start with an empty directory and a --node-name of its own; to move this one, stop it and then copy its directory",
-	persistence.ErrLost:     rebuild,
+	persistence.ErrOld: "do not start on this one: put the newest copy back, or start with an empty directory, " +
+		"and the node joins its cluster anew",
+	persistence.ErrCopied: "for one more node start with an empty directory and a --node-name of its own; to move " +
+		"this one, stop it and then copy its directory",
+	persistence.ErrLost: rebuild,
 }
 
 // rebuild is for a damaged directory. A backup beside the other nodes of a cluster would begin a second one.
-const rebuild = "a node of a cluster: empty the directory and start again, it joins and gets its data from the others; a node alone: restore a backup into an empty directory"
+const rebuild = "a node of a cluster: empty the directory and start again, it joins and gets its data from the " +
+	"others; a node alone: restore a backup into an empty directory"
 
 // StorageFault is the one line about a data directory that cannot be used.
 func StorageFault(dir string, err error) error {
@@ -197,7 +202,8 @@ func (n *Node) awaitSettled(ctx context.Context) error {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for shard := uint32(0); shard < link.Shards; {
-		down, err := n.edge.Call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: &link.Ask{App: auth.DefaultApp, What: &link.Ask_Counts{Counts: true}}}})
+		down, err := n.edge.Call(ctx, &link.Up{Shard: shard,
+			Body: &link.Up_Ask{Ask: &link.Ask{App: auth.DefaultApp, What: &link.Ask_Counts{Counts: true}}}})
 		if err == nil && down.GetAnswer().GetCode() == link.Code_OK {
 			shard++
 			continue

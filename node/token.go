@@ -44,7 +44,8 @@ func (c *Config) SigningKey() (auth.Key, error) {
 			return key, nil
 		}
 	}
-	return auth.Key{}, fmt.Errorf("the configured key is public and cannot sign; give the private key with --jwt-key-file")
+	return auth.Key{},
+		fmt.Errorf("the configured key is public and cannot sign; give the private key with --jwt-key-file")
 }
 
 // Sign makes a token of a user's claims that this configuration lets in for ttl.

@@ -11,9 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// A directory cannot tell by itself that it is an older copy of itself. Other nodes can: the file "marks" says how far this
-// node has seen theirs, and lists the starts on this directory. A copy lacks the start that another node's mark is of, or
-// ended that one earlier than the mark says.
+// A directory cannot tell by itself that it is an older copy of itself. Other nodes can: the file "marks" says how far
+// this node has seen theirs, and lists the starts on this directory. A copy lacks the start that another node's mark is
+// of, or ended that one earlier than the mark says.
 const (
 	marksFile = "marks"
 	maxStarts = 256
@@ -50,7 +50,8 @@ func (s *Store) loadCopies(at uint64) error {
 		return err
 	}
 	if err := json.Unmarshal(b, &s.copies.marks); err != nil {
-		s.log.Warn("what is known of copies of data directories cannot be read", "file", s.path(marksFile), "error", err)
+		s.log.Warn("what is known of copies of data directories cannot be read",
+			"file", s.path(marksFile), "error", err)
 	}
 	return nil
 }
@@ -68,8 +69,8 @@ func readWhole(vs vfs.FS, path string) ([]byte, error) {
 	return b, errors.Join(err, f.Close())
 }
 
-// Begin lists this process, whose incarnation is start, among those of the directory. It comes before another node keeps a
-// mark of it. What was recovered is synced first: a mark must not fall back behind that of the process before.
+// Begin lists this process, whose incarnation is start, among those of the directory. It comes before another node
+// keeps a mark of it. What was recovered is synced first: a mark must not fall back behind that of the process before.
 func (s *Store) Begin(start uint64) error {
 	if err := s.Write(nil, true); err != nil {
 		return err
@@ -103,15 +104,17 @@ func (s *Store) KeepMarks() error {
 // Synced is the number of the next write after the last synced one.
 func (s *Store) Synced() uint64 { return s.mark.at.Load() }
 
-// Compare takes the mark that another node has of an earlier process; lives: that one answers the node now. If the directory
-// lacks what was synced then, the store fails with ErrOld or ErrCopied: such a node must neither vote nor serve. ErrCopied
-// alone, when nothing is lacking, may be of a process that has just ended: ask again.
+// Compare takes the mark that another node has of an earlier process; lives: that one answers the node now. If the
+// directory lacks what was synced then, the store fails with ErrOld or ErrCopied: such a node must neither vote nor
+// serve. ErrCopied alone, when nothing is lacking, may be of a process that has just ended: ask again.
 func (s *Store) Compare(m Mark, lives bool, witness string) error {
 	whole := s.copies.holds(m)
 	if whole && !lives {
 		return nil
 	}
-	e := &Error{Code: ErrOld, Text: "it is an older copy, such as a snapshot that was put back: it lacks what this node had acknowledged, as node " + witness + " knows"}
+	e := &Error{Code: ErrOld,
+		Text: "it is an older copy, such as a snapshot that was put back: it lacks what this node had " +
+			"acknowledged, as node " + witness + " knows"}
 	if lives {
 		e = &Error{Code: ErrCopied, Text: "it is a copy: this node runs elsewhere, as node " + witness + " knows"}
 	}

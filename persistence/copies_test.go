@@ -22,7 +22,8 @@ func life(t *testing.T, fs vfs.FS, dir string, start uint64, writes int) Mark {
 func written(t *testing.T, s *Store, start uint64, writes int) Mark {
 	t.Helper()
 	for i := range writes {
-		err := s.Write([]Update{{Group: 1, State: &State{Replica: 1, Conf: voters(1)}, Ops: []Op{put(fmt.Sprint(i), "x")}}}, true)
+		err := s.Write([]Update{{Group: 1, State: &State{Replica: 1, Conf: voters(1)},
+			Ops: []Op{put(fmt.Sprint(i), "x")}}}, true)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -142,8 +143,8 @@ func TestPeers(t *testing.T) {
 	}
 }
 
-// A power loss takes what was not synced, and the file that says how far the last sync reached. What others were told holds,
-// and the next process tells no less.
+// A power loss takes what was not synced, and the file that says how far the last sync reached. What others were told
+// holds, and the next process tells no less.
 func TestMarkAfterPowerLoss(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	s := openOn(t, disk, "data")

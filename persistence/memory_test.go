@@ -10,7 +10,8 @@ import (
 // A small cache caches, beside memtables of the usual size.
 func TestSmallCacheCaches(t *testing.T) {
 	s, err := Open("d", Options{
-		FS: vfs.NewMem(), Create: &Identity{Node: 1, Name: "n", Cluster: "c"}, Cache: 8 << 20, Ballast: -1, Logger: silent,
+		FS: vfs.NewMem(), Create: &Identity{Node: 1, Name: "n", Cluster: "c"}, Cache: 8 << 20, Ballast: -1,
+		Logger: silent,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -9,8 +9,8 @@ import (
 
 // Pebble writes to memory, flushes that to files of level 0, and compacts these into the levels below. Where writes
 // come faster than that it holds them up, for seconds at a time. Long before, Behind says so, and the caller can refuse
-// what is new while there is still room for what it has taken already. Others' entries must wait only when it is far behind: their
-// leaders refuse what is new by then, if their own disks are no better.
+// what is new while there is still room for what it has taken already. Others' entries must wait only when it is far
+// behind: their leaders refuse what is new by then, if their own disks are no better.
 const (
 	stopMemtables = 4  // Pebble holds writes up from so many full ones on
 	stopOverlaps  = 20 // and from so many files over each other in level 0: each makes reads slower
@@ -46,11 +46,12 @@ func (p *pressure) options(o *pebble.Options) {
 	}
 }
 
-// Behind says that the disk does not keep up with what is written, and whether so far that Pebble holds writes up soon. It may
-// have to wait for the disk. One goroutine at a time may ask.
+// Behind says that the disk does not keep up with what is written, and whether so far that Pebble holds writes up soon.
+// It may have to wait for the disk. One goroutine at a time may ask.
 func (s *Store) Behind() (behind, far bool) {
 	m := s.db.Metrics()
-	over, memtables := m.Levels[0].Sublevels, m.MemTable.Size/uint64(s.o.Memtable) // not their number: small ones wait for others
+	// not their number: small ones wait for others
+	over, memtables := m.Levels[0].Sublevels, m.MemTable.Size/uint64(s.o.Memtable)
 	p := &s.pressure
 	p.behind = memtables >= manyMemtables || over >= manyOverlaps || over > fewOverlaps && p.behind
 	p.far = over >= farOverlaps || over > manyOverlaps && p.far // full memtables pass sooner than what waits for them

@@ -32,7 +32,8 @@ func waitForFiles[T any](p waitingFS, open func() (T, error)) (T, error) {
 		}
 		if time.Since(said) > sayAgain {
 			said = time.Now()
-			p.log.Warn("the store waits until it may open a file: raise the limit of open files (LimitNOFILE, ulimit -n)",
+			p.log.Warn("the store waits until it may open a file: raise the limit of open files "+
+				"(LimitNOFILE, ulimit -n)",
 				"error", oneLine(err.Error()))
 		}
 		time.Sleep(wait)
@@ -49,7 +50,8 @@ func (p waitingFS) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	return waitForFiles(p, func() (vfs.File, error) { return p.FS.Open(name, opts...) })
 }
 
-func (p waitingFS) OpenReadWrite(name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption) (vfs.File, error) {
+func (p waitingFS) OpenReadWrite(name string, category vfs.DiskWriteCategory,
+	opts ...vfs.OpenOption) (vfs.File, error) {
 	return waitForFiles(p, func() (vfs.File, error) { return p.FS.OpenReadWrite(name, category, opts...) })
 }
 

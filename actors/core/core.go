@@ -96,8 +96,10 @@ func (c Cause) Reason() Reason {
 
 // Words on the wire.
 var (
-	States  = [...]string{"offline", "away", "dnd", "online"}
-	causes  = [...]string{"", "bye", "gone", "silence", "drain", "kicked", "revoked", "node_lost", "replaced", "expired"}
+	States = [...]string{"offline", "away", "dnd", "online"}
+	causes = [...]string{
+		"", "bye", "gone", "silence", "drain", "kicked", "revoked", "node_lost", "replaced", "expired",
+	}
 	reasons = [...]string{"", "explicit", "timeout", "kicked", "node_lost", "expired"}
 )
 

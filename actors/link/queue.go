@@ -266,7 +266,8 @@ const (
 
 // take cuts a frame of the present epoch into records. before: each has the number of a
 // message on Bulk that goes before. A record that each does not take is a gap.
-func (l *classReader) take(payload []byte, present uint64, before bool, each func(after uint64, record []byte) bool) verdict {
+func (l *classReader) take(payload []byte, present uint64, before bool,
+	each func(after uint64, record []byte) bool) verdict {
 	epoch, n := binary.Uvarint(payload)
 	number, k := binary.Uvarint(payload[max(n, 0):])
 	if n <= 0 || k <= 0 {

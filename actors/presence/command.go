@@ -2,8 +2,8 @@ package presence
 
 import "muster/clients/wire"
 
-// Command is what a client, or the application for it, asks in the words of the protocol. Edges have checked it, and pass
-// it on as it is. Answered by Reply.Wire.
+// Command is what a client, or the application for it, asks in the words of the protocol. Edges have checked it, and
+// pass it on as it is. Answered by Reply.Wire.
 type Command struct {
 	Session string // empty: the HTTP API
 	Conn    Conn

@@ -14,7 +14,9 @@ func Example() {
 	noon := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	phone := presence.Conn{Edge: "edge-1", Incarnation: 1, ID: 7}
 
-	attach := presence.Attach{Conn: phone, Session: "4f0c", Device: "phone", Class: presence.Mobile, Attempt: 1, ActiveAt: noon, Grace: -1}
+	attach := presence.Attach{
+		Conn: phone, Session: "4f0c", Device: "phone", Class: presence.Mobile, Attempt: 1, ActiveAt: noon, Grace: -1,
+	}
 	out := ann.Step(noon, attach)
 	fmt.Println("online:", out.Publish.View.State == presence.Online)
 

@@ -15,10 +15,21 @@ func TestLimitsDocs(t *testing.T) {
 	}
 	cfg := DefaultConfig()
 	for what, most := range map[string]int{
-		"contacts, ": cfg.Relations, "requests of others": cfg.Requests, "users whom the user has blocked": cfg.Relations,
-		"users who have blocked": cfg.BlockedBy, "users who name": cfg.NamedBy, "users who wait": cfg.Waiters, "users in the list": cfg.Listed, "grants ": cfg.Listed,
-		"ids in all rules": maxAudience >> 10, "claims ": cfg.Claims, "tokens revoked": cfg.Listed, "devices with a session": cfg.Devices,
-		"registered devices": maxRegistered, "outbox entries": maxEntries, "client ids": maxSenderIDs,
+		"contacts, ":                      cfg.Relations,
+		"requests of others":              cfg.Requests,
+		"users whom the user has blocked": cfg.Relations,
+		"users who have blocked":          cfg.BlockedBy,
+		"users who name":                  cfg.NamedBy,
+		"users who wait":                  cfg.Waiters,
+		"users in the list":               cfg.Listed,
+		"grants ":                         cfg.Listed,
+		"ids in all rules":                maxAudience >> 10,
+		"claims ":                         cfg.Claims,
+		"tokens revoked":                  cfg.Listed,
+		"devices with a session":          cfg.Devices,
+		"registered devices":              maxRegistered,
+		"outbox entries":                  maxEntries,
+		"client ids":                      maxSenderIDs,
 	} {
 		number := strconv.Itoa(most)
 		if most >= 1000 {

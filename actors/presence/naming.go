@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// naming is where a user names others who have no relation to it. They are told, so that their erasure reaches it. Its lists
-// are never changed in place.
+// naming is where a user names others who have no relation to it. They are told, so that their erasure reaches it. Its
+// lists are never changed in place.
 type naming struct {
 	rules     []FieldRule
 	grants    []HeldGrant

@@ -92,7 +92,8 @@ func (a *Audience) sightHash() uint64 {
 	return max(h.Sum64()&^7, 8)
 }
 
-// sight is 0 while everybody who does not hide sees the user alike in a room. Else it is another number whenever that may have changed for somebody.
+// sight is 0 while everybody who does not hide sees the user alike in a room. Else it is another number whenever that
+// may have changed for somebody.
 func (u *User) sight() uint64 {
 	s := u.audience().sight
 	if u.cfg.Reciprocal&(FieldState|FieldTyping) != 0 {

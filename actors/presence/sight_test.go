@@ -29,7 +29,8 @@ type glimpses struct {
 	by    map[string]Sight
 }
 
-// checkSight holds that rooms are told whenever somebody sees the user differently, and that 0 is for those whom all see alike.
+// checkSight holds that rooms are told whenever somebody sees the user differently, and that 0 is for those whom all
+// see alike.
 func (w *world) checkSight(a *actor, p *Shown) {
 	by := map[string]Sight{}
 	for user := range w.actors {
@@ -57,7 +58,8 @@ func (w *world) checkSight(a *actor, p *Shown) {
 	all := Sight(1) + Sight(a.m.view().State) | sightTyping
 	for _, user := range slices.Sorted(maps.Keys(by)) {
 		if was, ok := g.by[user]; ok && g.sight != 0 && was != by[user] || g.sight == 0 && by[user] != all {
-			w.fail("%s is seen by %s in rooms as %b, which were told %x and %b", a.key.User, user, by[user], g.sight, was)
+			w.fail("%s is seen by %s in rooms as %b, which were told %x and %b",
+				a.key.User, user, by[user], g.sight, was)
 		}
 	}
 }
@@ -71,7 +73,8 @@ func (w *world) checkSights() {
 		}
 		for _, by := range sortedKeys(w.actors) {
 			if got, ok := w.gw.Sight(a.key, Watcher{User: by}); by != user && (!ok || got != a.m.sight(user, by)) {
-				w.fail("%s is seen by %s in rooms as %b (%v), but the truth is %b", user, by, got, ok, a.m.sight(user, by))
+				w.fail("%s is seen by %s in rooms as %b (%v), but the truth is %b",
+					user, by, got, ok, a.m.sight(user, by))
 			}
 		}
 	}
@@ -83,7 +86,8 @@ func TestSightAfterBlocks(t *testing.T) {
 	u := NewUser(&cfg, time.Time{})
 	u.Step(noon, Attach{Conn: Conn{Edge: "e", Incarnation: 1, ID: 1}, Session: "s", Device: "d", Class: Web})
 	u.Step(noon, SetRelations{Block: []string{"bob"}})
-	for _, change := range []SetRelations{{Unblock: []string{"bob"}}, {Block: []string{"bob"}}, {Unblock: []string{"bob"}}} {
+	for _, change := range []SetRelations{{Unblock: []string{"bob"}}, {Block: []string{"bob"}},
+		{Unblock: []string{"bob"}}} {
 		p := u.Step(noon.Add(time.Hour), change).Publish
 		if p == nil || p.Resight == nil || (*p.Resight == 0) != (change.Block == nil) {
 			t.Errorf("%+v: %+v", change, p)

@@ -6,12 +6,13 @@ import (
 	"muster/actors/presence"
 )
 
-// Version is the newest that this build writes; it reads all before it too. It is the first byte of every value. A kind of
-// row that the minor version before does not know is of this one, or a later one: see since.
+// Version is the newest that this build writes; it reads all before it too. It is the first byte of every value. A kind
+// of row that the minor version before does not know is of this one, or a later one: see since.
 const Version = 2
 
-// kinds has a line for each kind of a user's rows but the profile: its name in `muster inspect`, what follows its letter
-// in the key, and its value. The letter, which record replaces which and when one ends are said by the record's Row.
+// kinds has a line for each kind of a user's rows but the profile: its name in `muster inspect`, what follows its
+// letter in the key, and its value. The letter, which record replaces which and when one ends are said by the record's
+// Row.
 var kinds = lines(
 	message("audience", alone, audienceOf, (*Audience).record), // rules and grants
 	message("claim", byID, claimValue, (*Claim).record),
@@ -21,10 +22,13 @@ var kinds = lines(
 	message("invisible", alone, invisibleOf, (*Invisible).record),                     // and what is shown meanwhile
 	&kind{presence.OfRevoked, "revocations", byText, encodeRevoked, decodeRevoked, 0}, // the cut; with a jti: one token
 	message("notify_when", byID, notifyOf, (*Notify).record),                          // by who waits for the user
-	line("outbox", alone, encodeOutbox, decodeOutbox),                                 // epoch, head, trimmed; entries may say more
+	// epoch, head, trimmed; entries may say more
+	line("outbox", alone, encodeOutbox, decodeOutbox),
 	line("device cursor", byID, encodePosition, decodePosition),
-	line("sender floor", byID, encodeSender, decodeSender),                               // and counts, of a sender whose last entry is gone
-	&kind{presence.OfEntry, "outbox entry", byOffset, encodeEntryRecord, decodeEntry, 0}, // with its body and the counts of its sender
+	// and counts, of a sender whose last entry is gone
+	line("sender floor", byID, encodeSender, decodeSender),
+	// with its body and the counts of its sender
+	&kind{presence.OfEntry, "outbox entry", byOffset, encodeEntryRecord, decodeEntry, 0},
 )
 
 // kind is a line of the table.
@@ -37,7 +41,8 @@ type kind struct {
 	first  uint8                                                     // the version that has such rows
 }
 
-// since says which version has such rows first. What needs one is refused until all nodes know that version: see NeedsNewer.
+// since says which version has such rows first. What needs one is refused until all nodes know that version: see
+// NeedsNewer.
 func (l *kind) since(version uint8) *kind {
 	l.first = version
 	return l
@@ -104,9 +109,19 @@ func (l *kind) keyOf(k presence.Key, to *presence.RecordRow) []byte {
 
 // names are those of the kinds of a shard's rows. The recovery record is of package persistence.
 var names = map[byte]string{
-	0: "recovery record", kindOnline: "online index", kindDedupe: "dedupe", kindTransfer: "transfer",
-	kindTaken: "transfer taken", kindFloor: "transfer floor", kindEvent: "event", kindDeadLetter: "letter",
-	kindCursor: "webhook cursor", kindCounters: "counters", kindExpiry: "expiry", kindNamesTold: "names told", kindOwn: "lasting room",
+	0:              "recovery record",
+	kindOnline:     "online index",
+	kindDedupe:     "dedupe",
+	kindTransfer:   "transfer",
+	kindTaken:      "transfer taken",
+	kindFloor:      "transfer floor",
+	kindEvent:      "event",
+	kindDeadLetter: "letter",
+	kindCursor:     "webhook cursor",
+	kindCounters:   "counters",
+	kindExpiry:     "expiry",
+	kindNamesTold:  "names told",
+	kindOwn:        "lasting room",
 }
 
 // Name says in words of what kind a row is, by its key.

@@ -16,7 +16,8 @@ func TestLaterKinds(t *testing.T) {
 		record  presence.Record
 		version uint8
 		want    bool
-	}{{set, Version - 1, true}, {set, Version, false}, {gone, Version - 1, false}, {presence.Marker{}, Version - 1, false}} {
+	}{{set, Version - 1, true}, {set, Version, false}, {gone, Version - 1, false},
+		{presence.Marker{}, Version - 1, false}} {
 		if got := NeedsNewer([]presence.Record{presence.Marker{}, c.record}, c.version); got != c.want {
 			t.Errorf("%+v in version %d: later is %v", c.record, c.version, got)
 		}

@@ -2,8 +2,8 @@ package row
 
 import "muster/actors/presence"
 
-// NamesToldKey is the key that says that all whom the shard's users name have been told so. The first release told nobody; a
-// shard that began with a later one has the row from its beginning.
+// NamesToldKey is the key that says that all whom the shard's users name have been told so. The first release told
+// nobody; a shard that began with a later one has the row from its beginning.
 func NamesToldKey() []byte { return []byte{kindNamesTold} }
 
 // NamesTold is that row.
@@ -18,7 +18,8 @@ func Users(app, after string) Range {
 	return r
 }
 
-// Names says whose a row of a user is, and whether it names another one. After the last, none of the holder's rows does.
+// Names says whose a row of a user is, and whether it names another one. After the last, none of the holder's rows
+// does.
 func Names(key, value []byte, user string) (holder []byte, names, last bool) {
 	p := parser{rest: key}
 	p.kind(kindUser)

@@ -8,15 +8,16 @@ import (
 	"muster/actors/core"
 )
 
-// Rows of actors that are shown their rows instead of being restored from all of them, such as rooms that last. Their kinds
-// are their own. Those with a capital letter are numbered, in the order of their offsets, all others are by id.
+// Rows of actors that are shown their rows instead of being restored from all of them, such as rooms that last. Their
+// kinds are their own. Those with a capital letter are numbered, in the order of their offsets, all others are by id.
 
 func ownPrefix(a core.Actor) []byte {
 	b := make([]byte, 0, 8+len(a.Kind)+len(a.App)+len(a.User)+16)
 	return str(str(str(append(b, kindOwn), a.Kind), a.App), a.User)
 }
 
-// OwnKey is the key of a row of such an actor. What clients have sent stands with the ids of its hour, which go as a whole.
+// OwnKey is the key of a row of such an actor. What clients have sent stands with the ids of its hour, which go as a
+// whole.
 func OwnKey(a core.Actor, at core.Row) []byte {
 	if at.Client != [16]byte{} {
 		return DedupeKey(a, at.ID, at.Client)

@@ -8,8 +8,8 @@ import (
 	"muster/actors/presence"
 )
 
-// TestRevokedTokens: each token is a row of its own, whose size does not follow how many there are. Those that were stored before all
-// nodes knew such rows stay revoked, and what is over leaves nothing.
+// TestRevokedTokens: each token is a row of its own, whose size does not follow how many there are. Those that were
+// stored before all nodes knew such rows stay revoked, and what is over leaves nothing.
 func TestRevokedTokens(t *testing.T) {
 	cfg := presence.DefaultConfig()
 	now := time.Unix(1_800_000_000, 0)
@@ -31,7 +31,8 @@ func TestRevokedTokens(t *testing.T) {
 	}
 	jti := func(i int) string { return fmt.Sprintf("%04d", i) }
 	revoked := func(i int) bool {
-		in := presence.Attach{Conn: presence.Conn{Edge: "e", ID: 1}, Session: "s", Device: "d", Class: presence.Web, IssuedAt: now.Unix(), JTI: jti(i)}
+		in := presence.Attach{Conn: presence.Conn{Edge: "e", ID: 1}, Session: "s", Device: "d", Class: presence.Web,
+			IssuedAt: now.Unix(), JTI: jti(i)}
 		probe := presence.NewUser(&cfg, time.Time{})
 		_, records := rows.read(t, ann)
 		probe.Restore(records...)

@@ -10,7 +10,9 @@ func TestContactsComeAndGo(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		o := srv.options()
 		o.Contacts, o.Watch = true, []string{"dan"}
-		c, p, connect := srv.dial(o, `,"presences":[{"user":"bob","state":"online","ver":[1,1]},{"user":"dan","state":"offline","ver":[1,1]}],"pending":["eve"],"done":true`)
+		c, p, connect := srv.dial(o,
+			`,"presences":[{"user":"bob","state":"online","ver":[1,1]},{"user":"dan","state":"offline","ver":[1,1]}],`+
+				`"pending":["eve"],"done":true`)
 		if !connect.Contacts || len(connect.Watch) != 1 {
 			t.Errorf("declared %v", connect)
 		}
@@ -43,7 +45,8 @@ func TestContactsComeAndGo(t *testing.T) {
 		want(t, c, "cat away, eve unknown")
 
 		p.close(0)
-		p, connect = srv.next(`,"resumed":true,"presences":[{"user":"fay","state":"online","ver":[1,1]},{"user":"eve","state":"dnd","ver":[1,4]}],"done":true`)
+		p, connect = srv.next(`,"resumed":true,"presences":[{"user":"fay","state":"online","ver":[1,1]},` +
+			`{"user":"eve","state":"dnd","ver":[1,4]}],"done":true`)
 		synctest.Wait()
 		if !connect.Contacts || len(connect.Watch) != 0 {
 			t.Errorf("declared again %v", connect)

@@ -47,7 +47,8 @@ func (p *peer) limit(each time.Duration, most, commands int) (limited int) {
 		if room := cmd.GetRoomEnter().GetRoom(); room != "" {
 			p.send(`{"id":%d,"room_enter":{"room":"%s","ver":[1,1]}}`, cmd.Id, room)
 		} else {
-			p.send(`{"id":%d,"contact":{"contact":{"user":"%s","pending_out":true}}}`, cmd.Id, cmd.GetContact().GetUser())
+			p.send(`{"id":%d,"contact":{"contact":{"user":"%s","pending_out":true}}}`,
+				cmd.Id, cmd.GetContact().GetUser())
 		}
 	}
 	return limited

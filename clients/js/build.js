@@ -30,7 +30,10 @@ function oneFile(folder) {
     let text = readFileSync(join(folder, `${file}.d.ts`), "utf8");
     for (const [, other] of text.matchAll(/from "\.\/(\w+)\.js";$/gm)) files.add(other);
     text = text.replaceAll(/^(import .*|export \{\});\n/gm, "");
-    if (file === "index") text = text.replaceAll(/^export type \* as (\w+)/gm, "export type { $1 }").replaceAll(/^(export .*) from .*;$/gm, "$1;");
+    if (file === "index")
+      text = text
+        .replaceAll(/^export type \* as (\w+)/gm, "export type { $1 }")
+        .replaceAll(/^(export .*) from .*;$/gm, "$1;");
     else if (file === "wire") text = `declare namespace wire {\n${text.replaceAll(/^export declare /gm, "export ")}}\n`;
     else text = text.replaceAll(/^export (declare )?(?=(interface|type)\b)/gm, "").replaceAll(/^export /gm, "");
     out.push(text);
@@ -40,7 +43,9 @@ function oneFile(folder) {
 
 const types = mkdtempSync(join(tmpdir(), "muster-types-"));
 try {
-  execFileSync(process.execPath, [join(here, "node_modules/typescript/bin/tsc"), "-p", here, "--outDir", types], { stdio: "inherit" });
+  execFileSync(process.execPath, [join(here, "node_modules/typescript/bin/tsc"), "-p", here, "--outDir", types], {
+    stdio: "inherit",
+  });
   const declarations = oneFile(types);
   built.set("muster.d.ts", declarations).set("muster.d.cts", declarations);
 } finally {

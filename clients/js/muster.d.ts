@@ -79,7 +79,10 @@ declare class Muster extends Target<MusterEvents> {
      * tokens in a row: the function is asked for others all the same.
      */
     connect(): Promise<void>;
-    /** Signs out: others see this device leave at once. With forget, nothing waits for it any more: see {@link Muster#forgetDevice}. */
+    /**
+     * Signs out: others see this device leave at once. With forget, nothing waits for it any more: see {@link
+     * Muster#forgetDevice}.
+     */
     bye({ forget }?: {
         forget?: boolean | undefined;
     }): void;
@@ -129,10 +132,10 @@ declare class Muster extends Target<MusterEvents> {
     /** undefined when it was not entered */
     room(id: string): Room | undefined;
     /**
-     * Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good. Until then the same id
-     * is sent again and again, on new sockets too, so that it is stored once whatever fails. Rejects when the server refuses
-     * for a reason that waiting cannot mend, with OUTBOX_FULL, when the client is closed or the signal aborts; the error's
-     * `clientId` then is that of a message that may have been stored.
+     * Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good.
+     * Until then the same id is sent again and again, on new sockets too, so that it is stored once whatever fails.
+     * Rejects when the server refuses for a reason that waiting cannot mend, with OUTBOX_FULL, when the client is closed
+     * or the signal aborts; the error's `clientId` then is that of a message that may have been stored.
      */
     publish(user: string, body: unknown, { client_id, signal, ...how }?: PublishOptions): Promise<wire.PublishReply>;
     /** Makes a room that lasts, with members and a log of what they say. This user is its owner. */
@@ -140,9 +143,9 @@ declare class Muster extends Target<MusterEvents> {
     /** Changes the members of such a room, its settings or its document: once, whatever fails meanwhile. */
     change<M extends RoomMethod>(method: M, params: Omit<Params<M>, "client_id">): Promise<Answer<M>>;
     /**
-     * Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have for
-     * themselves. The room shows it at once. It goes out in order and is stored once, also if the connection is lost or, with storage, the page
-     * is loaded anew. Resolves when it is stored, rejects when it is refused.
+     * Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have
+     * for themselves. The room shows it at once. It goes out in order and is stored once, also if the connection is lost
+     * or, with storage, the page is loaded anew. Resolves when it is stored, rejects when it is refused.
      */
     send(to: string | {
         user: string;
@@ -161,53 +164,77 @@ declare class Muster extends Target<MusterEvents> {
     react({ room, offset }: Pick<Message, "room" | "offset">, key: string, on?: boolean): Promise<wire.Reacted>;
     /** How far the others are in a room that is entered or in the list; undefined if it has no receipts. */
     ticks(room: string): Ticks | undefined;
-    /** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
+    /**
+     * Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection.
+     */
     cast(to: string | {
         user: string;
     }, body: unknown, how?: Pick<wire.Cast, "key" | "to">): void;
-    /** Has a room that was entered show a page more of what was said before. Resolves with whether there is more still. */
+    /**
+     * Has a room that was entered show a page more of what was said before. Resolves with whether there is more still.
+     */
     older(room: string): Promise<boolean>;
-    /** Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room that was entered comes by itself. */
+    /**
+     * Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room
+     * that was entered comes by itself.
+     */
     history(of: string | {
         user: string;
     }, how?: Omit<wire.History, "room" | "user">): Promise<wire.HistoryReply>;
     /**
-     * The rooms that last and that the user belongs to, where something was said last first; needs the option `conversations`. Each change
-     * makes another list, and those of its objects that have not changed stay.
+     * The rooms that last and that the user belongs to, where something was said last first; needs the option
+     * `conversations`. Each change makes another list, and those of its objects that have not changed stay.
      */
     get conversations(): readonly Conversation[];
     /**
-     * The user has read a room, up to an offset or all there is: on all devices, and whatever becomes of the connection. Call it for each message
-     * that is shown: one frame a second is sent. It ends a mark.
+     * The user has read a room, up to an offset or all there is: on all devices, and whatever becomes of the connection.
+     * Call it for each message that is shown: one frame a second is sent. It ends a mark.
      */
     read(room: string, offset?: number | undefined): void;
-    /** The user does not want to be disturbed by a room until a time, in Unix ms; 0 ends that. Like `hide` and `mark` it holds for all devices. */
+    /**
+     * The user does not want to be disturbed by a room until a time, in Unix ms; 0 ends that. Like `hide` and `mark` it
+     * holds for all devices.
+     */
     mute(room: string, until?: number): Promise<wire.Empty>;
-    /** The user does not want to see a conversation in the list, or does again: the list has it all the same, with `hidden`. */
+    /**
+     * The user does not want to see a conversation in the list, or does again: the list has it all the same, with
+     * `hidden`.
+     */
     hide(room: string, on?: boolean): Promise<wire.Empty>;
     /** Marks a conversation as unread, until the user reads it. */
     mark(room: string, on?: boolean): Promise<wire.Empty>;
     /**
-     * One step of the handshake with a user: `subscribe` asks to see the user, `approve` lets the user see us (before being
-     * asked: in advance), `deny` refuses or ends that, `unsubscribe` sees the user no longer, `remove` does both and forgets.
-     * Resolves with how the two stand then.
+     * One step of the handshake with a user: `subscribe` asks to see the user, `approve` lets the user see us (before
+     * being asked: in advance), `deny` refuses or ends that, `unsubscribe` sees the user no longer, `remove` does both
+     * and forgets. Resolves with how the two stand then.
      */
     contact(user: string, action: wire.Contact["action"]): Promise<wire.ContactRow>;
-    /** Lists all relations by id, also requests and blocks. `contact` events tell what changes while connected: list again after each connect. */
+    /**
+     * Lists all relations by id, also requests and blocks. `contact` events tell what changes while connected: list again
+     * after each connect.
+     */
     contacts(): Promise<wire.ContactRow[]>;
-    /** Hides users and us from each other, above all rules; they cannot tell. At a limit those who fit are blocked: the error names the others. */
+    /**
+     * Hides users and us from each other, above all rules; they cannot tell. At a limit those who fit are blocked: the
+     * error names the others.
+     */
     block(...users: (string | string[])[]): Promise<void>;
     unblock(...users: (string | string[])[]): Promise<void>;
     /** Asks for one outbox entry, of the type notify_when, when a user next comes online; ttl_ms: 7 days. */
     notifyWhen(user: string, ttl_ms?: number): Promise<wire.Empty>;
     endNotifyWhen(user: string): Promise<wire.Empty>;
-    /** Says how a push service (fcm, apns, webpush or the application's own) reaches this device; with "" it does not any more. */
+    /**
+     * Says how a push service (fcm, apns, webpush or the application's own) reaches this device; with "" it does not any
+     * more.
+     */
     registerPush(provider: string, token: string): Promise<wire.Empty>;
     /** Ends what is kept for this device: push, and its place in the outbox, until it connects again. */
     forgetDevice(): Promise<wire.Empty>;
     /** Measures a round trip to the server, in ms. */
     ping(): Promise<number>;
-    /** Sends any command once connected (at most 10 s later) and resolves with its reply, or rejects with a MusterError. */
+    /**
+     * Sends any command once connected (at most 10 s later) and resolves with its reply, or rejects with a MusterError.
+     */
     call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>>;
 }
 /** How far a device has processed its user's outbox. */
@@ -244,8 +271,8 @@ declare function positionIn(storage: Store | undefined, key: string): {
 };
 /**
  * The user's outbox as this device reads it. The server gives an entry at least once, the handler gets it once:
- * what has been given is dropped by its offset. An entry is processed when the handler's promise resolves; if it rejects,
- * it gets the same entry again, with back-off.
+ * what has been given is dropped by its offset. An entry is processed when the handler's promise resolves; if it
+ * rejects, it gets the same entry again, with back-off.
  */
 declare class Outbox {
     #private;
@@ -339,7 +366,8 @@ declare class View {
     push(presences: wire.Presence[]): void;
     /**
      * Applies one part of the answer to a question about the ids asked, put at mark.
-     * When the last part (done) has come, ids that none named are offline; with whole, contacts that none named are none any more.
+     * When the last part (done) has come, ids that none named are offline; with whole, contacts that none named are none
+     * any more.
      */
     snapshot(asked: string[], part: Part, mark: number, whole?: boolean): void;
     /** The connection is gone: nothing known can be confirmed. */
@@ -368,8 +396,8 @@ interface MusterEvents {
     /** A room that was entered changed; with error, it could not be entered and is no longer wanted. */
     room: RoomEvent;
     /**
-     * An entry of the log of a room that was entered, or with the option `conversations` of any that the user belongs to: each comes once
-     * and in order, also what was missed.
+     * An entry of the log of a room that was entered, or with the option `conversations` of any that the user belongs to:
+     * each comes once and in order, also what was missed.
      */
     message: wire.RoomMessage;
     /** What a room shows: see {@link Room#messages}. */
@@ -423,7 +451,8 @@ declare const Target: new <M>() => Target<M>;
 interface MusterOptions {
     /**
      * The JWT, or what fetches one; a function is asked again when it expires, after {@link Muster#close}
-     * or {@link Muster#bye}, when it has not answered for 10 s, and more and more slowly when the server refuses what it gave.
+     * or {@link Muster#bye}, when it has not answered for 10 s, and more and more slowly when the server refuses what it
+     * gave.
      */
     token: TokenSource;
     /** Default: /v1/ws of the page's own host. */
@@ -439,8 +468,9 @@ interface MusterOptions {
     /** false: the application calls {@link Muster#activity} itself. */
     trackActivity?: boolean;
     /**
-     * Reads the user's outbox: entries wait for this device until it says {@link Muster#forgetDevice} or is away for 30 days.
-     * The position is kept beside the device's id unless another store is given, so a new tab starts with the oldest entries kept.
+     * Reads the user's outbox: entries wait for this device until it says {@link Muster#forgetDevice} or is away for 30
+     * days. The position is kept beside the device's id unless another store is given, so a new tab starts with the
+     * oldest entries kept.
      */
     outbox?: {
         handle: (delivery: Delivery) => unknown;
@@ -448,7 +478,10 @@ interface MusterOptions {
     };
     /** Watches all contacts whom the user may see, and whoever becomes one, as long as it is one. */
     contacts?: boolean;
-    /** Keeps {@link Muster#conversations}, the list of the rooms that last and that the user belongs to, and tells what is said there. */
+    /**
+     * Keeps {@link Muster#conversations}, the list of the rooms that last and that the user belongs to, and tells what is
+     * said there.
+     */
     conversations?: boolean;
     /** Default: sessionStorage. What it does not take is kept in memory, and the event `error` says so once. */
     storage?: Store;

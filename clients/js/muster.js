@@ -45,7 +45,10 @@ const encode = (command) => JSON.stringify(command).replace(/\\(?:u(d[89a-f])..|
 /** @internal */
 const size = (text) => new TextEncoder().encode(text).length;
 const nested = (value) => value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;
-/** @internal Why a command cannot be sent at all: the server would close the socket for it, and again for each repetition. */
+/**
+* @internal Why a command cannot be sent at all: the server would close the socket for it, and again for each
+* repetition.
+*/
 function fault(text, what) {
 	if (text.length * 3 > FRAME && size(text) > FRAME) return new MusterError({
 		code: 125,
@@ -850,8 +853,9 @@ var Tab = class {
 const OUTBOX_FULL = 127;
 const WITHOUT_ID = ["delete", "append"];
 /**
-* @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one id, on new sockets
-* too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is closed or the signal aborts.
+* @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one
+* id, on new sockets too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is
+* closed or the signal aborts.
 */
 async function once(session, method, params, { client_id = "", signal }) {
 	let id = "";
@@ -943,8 +947,8 @@ function positionIn(storage, key) {
 }
 /**
 * The user's outbox as this device reads it. The server gives an entry at least once, the handler gets it once:
-* what has been given is dropped by its offset. An entry is processed when the handler's promise resolves; if it rejects,
-* it gets the same entry again, with back-off.
+* what has been given is dropped by its offset. An entry is processed when the handler's promise resolves; if it
+* rejects, it gets the same entry again, with back-off.
 */
 var Outbox = class {
 	#handle;
@@ -1114,7 +1118,10 @@ var Outbox = class {
 			this.#running = false;
 		}
 	}
-	/** A position that cannot be saved is no reason to give an entry again: it stays in memory, and the next one may be saved. */
+	/**
+	* A position that cannot be saved is no reason to give an entry again: it stays in memory, and the next one may be
+	* saved.
+	*/
 	async #save(position) {
 		try {
 			await this.#store.save(position);
@@ -1782,7 +1789,9 @@ var Conn = class {
 	}
 };
 // src/pace.ts
-/** @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise. */
+/**
+* @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise.
+*/
 var Pace = class {
 	#each = 55;
 	#burst = 40;
@@ -1796,7 +1805,9 @@ var Pace = class {
 	#many = [];
 	#turn = false;
 	#timer;
-	/** Runs `send` now or later, in order; it tells whether it has sent anything. One of many does not hold up the others. */
+	/**
+	* Runs `send` now or later, in order; it tells whether it has sent anything. One of many does not hold up the others.
+	*/
 	run(send, many) {
 		(many ? this.#many : this.#queue).push(send);
 		this.go();
@@ -1881,7 +1892,10 @@ var Token = class {
 		})();
 		return Promise.race([asked, late]).finally(() => clearTimeout(timer));
 	}
-	/** Fetches the next token before this one ends, in `left` ms, and gives it to `use`, which tells how long that one lasts. */
+	/**
+	* Fetches the next token before this one ends, in `left` ms, and gives it to `use`, which tells how long that one
+	* lasts.
+	*/
 	renewIn(left, use, failed) {
 		clearTimeout(this.#timer);
 		if (left === void 0 || !this.refreshable) return;
@@ -2415,7 +2429,8 @@ var View = class {
 	}
 	/**
 	* Applies one part of the answer to a question about the ids asked, put at mark.
-	* When the last part (done) has come, ids that none named are offline; with whole, contacts that none named are none any more.
+	* When the last part (done) has come, ids that none named are offline; with whole, contacts that none named are none
+	* any more.
 	*/
 	snapshot(asked, part, mark, whole = false) {
 		for (const p of part.presences ?? []) {
@@ -2733,7 +2748,10 @@ var Wishes = class {
 	stands({ room, epoch, head }) {
 		if (epoch && head) this.#logs.get(room)?.stands(epoch, head);
 	}
-	/** The user belongs to a room: what is said there is told whether it was entered or not, at first what came after a position. */
+	/**
+	* The user belongs to a room: what is said there is told whether it was entered or not, at first what came after a
+	* position.
+	*/
 	follow(id, after) {
 		this.#followed.add(id);
 		const room = new Room(id, { room: id });
@@ -2893,7 +2911,10 @@ var Muster = class extends Target {
 		this.#session.dial();
 		return up;
 	}
-	/** Signs out: others see this device leave at once. With forget, nothing waits for it any more: see {@link Muster#forgetDevice}. */
+	/**
+	* Signs out: others see this device leave at once. With forget, nothing waits for it any more: see {@link
+	* Muster#forgetDevice}.
+	*/
 	bye({ forget = false } = {}) {
 		this.#ack();
 		this.#conversations.end();
@@ -3044,10 +3065,10 @@ var Muster = class extends Target {
 		return this.#wishes.room(id);
 	}
 	/**
-	* Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good. Until then the same id
-	* is sent again and again, on new sockets too, so that it is stored once whatever fails. Rejects when the server refuses
-	* for a reason that waiting cannot mend, with OUTBOX_FULL, when the client is closed or the signal aborts; the error's
-	* `clientId` then is that of a message that may have been stored.
+	* Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good.
+	* Until then the same id is sent again and again, on new sockets too, so that it is stored once whatever fails.
+	* Rejects when the server refuses for a reason that waiting cannot mend, with OUTBOX_FULL, when the client is closed
+	* or the signal aborts; the error's `clientId` then is that of a message that may have been stored.
 	*/
 	publish(user, body, { client_id, signal, ...how } = {}) {
 		if (how.class !== "presence") this.#input();
@@ -3072,9 +3093,9 @@ var Muster = class extends Target {
 		return once(this.#session, method, params, {});
 	}
 	/**
-	* Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have for
-	* themselves. The room shows it at once. It goes out in order and is stored once, also if the connection is lost or, with storage, the page
-	* is loaded anew. Resolves when it is stored, rejects when it is refused.
+	* Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have
+	* for themselves. The room shows it at once. It goes out in order and is stored once, also if the connection is lost
+	* or, with storage, the page is loaded anew. Resolves when it is stored, rejects when it is refused.
 	*/
 	send(to, body, { client_id, ...how } = {}) {
 		this.#input();
@@ -3134,7 +3155,9 @@ var Muster = class extends Target {
 	ticks(room) {
 		return this.#receipts.get(room);
 	}
-	/** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
+	/**
+	* Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection.
+	*/
 	cast(to, body, how = {}) {
 		const refused = (error) => error.retryable || this.#error(error);
 		this.#session.conn?.call("cast", {
@@ -3143,11 +3166,16 @@ var Muster = class extends Target {
 			...how
 		}).catch(refused);
 	}
-	/** Has a room that was entered show a page more of what was said before. Resolves with whether there is more still. */
+	/**
+	* Has a room that was entered show a page more of what was said before. Resolves with whether there is more still.
+	*/
 	older(room) {
 		return this.#wishes.older(room, (how) => this.history(room, how));
 	}
-	/** Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room that was entered comes by itself. */
+	/**
+	* Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room
+	* that was entered comes by itself.
+	*/
 	history(of, how = {}) {
 		return this.call("history", {
 			...place(of),
@@ -3155,27 +3183,33 @@ var Muster = class extends Target {
 		});
 	}
 	/**
-	* The rooms that last and that the user belongs to, where something was said last first; needs the option `conversations`. Each change
-	* makes another list, and those of its objects that have not changed stay.
+	* The rooms that last and that the user belongs to, where something was said last first; needs the option
+	* `conversations`. Each change makes another list, and those of its objects that have not changed stay.
 	*/
 	get conversations() {
 		return this.#conversations.list;
 	}
 	/**
-	* The user has read a room, up to an offset or all there is: on all devices, and whatever becomes of the connection. Call it for each message
-	* that is shown: one frame a second is sent. It ends a mark.
+	* The user has read a room, up to an offset or all there is: on all devices, and whatever becomes of the connection.
+	* Call it for each message that is shown: one frame a second is sent. It ends a mark.
 	*/
 	read(room, offset = this.room(room)?.position?.offset) {
 		this.#conversations.read(room, offset);
 	}
-	/** The user does not want to be disturbed by a room until a time, in Unix ms; 0 ends that. Like `hide` and `mark` it holds for all devices. */
+	/**
+	* The user does not want to be disturbed by a room until a time, in Unix ms; 0 ends that. Like `hide` and `mark` it
+	* holds for all devices.
+	*/
 	mute(room, until = FOREVER_MS) {
 		return this.call("conversation", {
 			room,
 			muted_until: until
 		});
 	}
-	/** The user does not want to see a conversation in the list, or does again: the list has it all the same, with `hidden`. */
+	/**
+	* The user does not want to see a conversation in the list, or does again: the list has it all the same, with
+	* `hidden`.
+	*/
 	hide(room, on = true) {
 		return this.call("conversation", {
 			room,
@@ -3190,9 +3224,9 @@ var Muster = class extends Target {
 		});
 	}
 	/**
-	* One step of the handshake with a user: `subscribe` asks to see the user, `approve` lets the user see us (before being
-	* asked: in advance), `deny` refuses or ends that, `unsubscribe` sees the user no longer, `remove` does both and forgets.
-	* Resolves with how the two stand then.
+	* One step of the handshake with a user: `subscribe` asks to see the user, `approve` lets the user see us (before
+	* being asked: in advance), `deny` refuses or ends that, `unsubscribe` sees the user no longer, `remove` does both
+	* and forgets. Resolves with how the two stand then.
 	*/
 	async contact(user, action) {
 		return (await this.call("contact", {
@@ -3200,11 +3234,17 @@ var Muster = class extends Target {
 			action
 		})).contact ?? { user };
 	}
-	/** Lists all relations by id, also requests and blocks. `contact` events tell what changes while connected: list again after each connect. */
+	/**
+	* Lists all relations by id, also requests and blocks. `contact` events tell what changes while connected: list again
+	* after each connect.
+	*/
 	contacts() {
 		return listContacts(this);
 	}
-	/** Hides users and us from each other, above all rules; they cannot tell. At a limit those who fit are blocked: the error names the others. */
+	/**
+	* Hides users and us from each other, above all rules; they cannot tell. At a limit those who fit are blocked: the
+	* error names the others.
+	*/
 	block(...users) {
 		return setBlocks(this, "add", users);
 	}
@@ -3224,7 +3264,10 @@ var Muster = class extends Target {
 			end: true
 		});
 	}
-	/** Says how a push service (fcm, apns, webpush or the application's own) reaches this device; with "" it does not any more. */
+	/**
+	* Says how a push service (fcm, apns, webpush or the application's own) reaches this device; with "" it does not any
+	* more.
+	*/
 	registerPush(provider, token) {
 		return this.call("device", {
 			provider,
@@ -3244,7 +3287,9 @@ var Muster = class extends Target {
 		this.#emit("latency", { ms: this.latencyMs });
 		return this.latencyMs;
 	}
-	/** Sends any command once connected (at most 10 s later) and resolves with its reply, or rejects with a MusterError. */
+	/**
+	* Sends any command once connected (at most 10 s later) and resolves with its reply, or rejects with a MusterError.
+	*/
 	call(method, params, onPart) {
 		return this.#session.call(method, params, onPart);
 	}

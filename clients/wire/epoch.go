@@ -5,7 +5,8 @@ import (
 	"strconv"
 )
 
-// EpochWord is the epoch of an outbox or a log as clients are told it: 16 hexadecimal digits; empty for 0, which is none.
+// EpochWord is the epoch of an outbox or a log as clients are told it: 16 hexadecimal digits; empty for 0, which is
+// none.
 func EpochWord(e uint64) string {
 	if e == 0 {
 		return ""

@@ -21,9 +21,9 @@
 // included, the initiator writes down that it has won and bootstraps. If somebody refuses, or is silent for 5 s, it
 // gives the attempt up and tries again after 1 to 3 s. Any initialised node in sight ends the procedure: join it.
 //
-// An initiator numbers its attempts. To give one up it writes down the next number, and only then says that number to the others: whoever
-// is pledged to an earlier one is free, and takes no message with an earlier number any more, however late it comes. So nobody need remember
-// whom to free: each message frees.
+// An initiator numbers its attempts. To give one up it writes down the next number, and only then says that number to
+// the others: whoever is pledged to an earlier one is free, and takes no message with an earlier number any more,
+// however late it comes. So nobody need remember whom to free: each message frees.
 //
 // Two bootstraps need two sets of N nodes with all their pledges. If N is more than half of the planned nodes, the two
 // sets share a node, and a node pledges to one id at a time: it is let go only by an initiator that can no longer win.
@@ -35,8 +35,9 @@
 //
 // # Durability
 //
-// The file "birth" in the data directory holds the node's id, its own attempt, the pledge it gave and the attempts of others given up. It is replaced
-// as a whole, synced with its directory. It stays when the node is initialised. The directory is locked while it is open.
+// The file "birth" in the data directory holds the node's id, its own attempt, the pledge it gave and the attempts of
+// others given up. It is replaced as a whole, synced with its directory. It stays when the node is initialised. The
+// directory is locked while it is open.
 //
 // machine is all of this without clock, disk, network or goroutine; Bootstrap is the thin driver around it, and a
 // simulator runs the machine through thousands of seeds with lost, doubled and reordered messages, partitions, stale

@@ -68,7 +68,8 @@ func TestNotesAndClocks(t *testing.T) {
 	before := time.Now()
 	join(t, a, b)
 	n := <-heard
-	if n.from != 2 || len(n.note) != maxNote || n.clock.Before(before.Add(-time.Millisecond)) || n.clock.After(time.Now()) || n.rtt <= 0 {
+	if n.from != 2 || len(n.note) != maxNote || n.clock.Before(before.Add(-time.Millisecond)) ||
+		n.clock.After(time.Now()) || n.rtt <= 0 {
 		t.Errorf("from %d, %d bytes, %v, %v", n.from, len(n.note), n.clock, n.rtt)
 	}
 }

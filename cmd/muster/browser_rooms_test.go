@@ -90,12 +90,14 @@ func (b *browser) device(t *testing.T, w *way, token, room string) *tab {
 		window.room = muster.enter(%q);
 		muster.connect();
 		window.write = (from, to) => { for (let n = from; n <= to; n++) muster.send(room.id, muster.user + n); };
-		window.shown = () => room.messages.filter((m) => m.body).map((m) => m.state === "sent" ? m.body : m.state).join(" ");
+		window.shown = () =>
+			room.messages.filter((m) => m.body).map((m) => m.state === "sent" ? m.body : m.state).join(" ");
 	})`, token, room)))
 	return page
 }
 
-// Two people on three devices: one is offline for a while, and the edge of another is killed. In the end all show the same.
+// Two people on three devices: one is offline for a while, and the edge of another is killed. In the end all show the
+// same.
 func (b *browser) testRoom(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

@@ -40,8 +40,8 @@ func oneLetterAway(a, b string) bool {
 	return len(a) <= 1 && len(b) <= 1 || len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
 }
 
-// fromEnvironment reads the variables that are settings, and names others with the prefix: Kubernetes sets such ones for a service
-// called muster, and applications have their own. One that looks like a misspelt setting is an error.
+// fromEnvironment reads the variables that are settings, and names others with the prefix: Kubernetes sets such ones
+// for a service called muster, and applications have their own. One that looks like a misspelt setting is an error.
 func fromEnvironment(environ []string) (list []typed, others []string, err error) {
 	for _, kv := range environ {
 		variable, value, _ := strings.Cut(kv, "=")
@@ -84,7 +84,8 @@ func fromFile(name string) (list []typed, err error) {
 		if err := decoder.Decode(&doc); errors.Is(err, io.EOF) {
 			return list, nil
 		} else if err != nil {
-			return nil, fmt.Errorf("cannot read --config %s: %w; indent with spaces only, and quote text that begins with a special character", path, err)
+			return nil, fmt.Errorf("cannot read --config %s: %w; indent with spaces only, and quote text that begins "+
+				"with a special character", path, err)
 		}
 		found, err := fromYAML(path, doc.Content[0])
 		if err != nil {
@@ -100,8 +101,8 @@ func fromFile(name string) (list []typed, err error) {
 	}
 }
 
-// fromYAML reads the settings of a document. Values stay as they are typed: only a setting knows whether 007 is a number.
-// A key without a value sets nothing.
+// fromYAML reads the settings of a document. Values stay as they are typed: only a setting knows whether 007 is a
+// number. A key without a value sets nothing.
 func fromYAML(path string, doc *yaml.Node) (list []typed, err error) {
 	if doc.ShortTag() == "!!null" {
 		return nil, nil
@@ -127,7 +128,8 @@ func fromYAML(path string, doc *yaml.Node) (list []typed, err error) {
 		}
 		for _, item := range items {
 			if item.Kind != yaml.ScalarNode {
-				return nil, fmt.Errorf("%s: write text, not keys or lists, as its value; text with a colon may need quotes", v.source)
+				return nil, fmt.Errorf("%s: write text, not keys or lists, as its value; text with a colon may "+
+					"need quotes", v.source)
 			}
 			if item.ShortTag() != "!!null" {
 				v.texts = append(v.texts, item.Value)

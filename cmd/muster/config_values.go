@@ -113,8 +113,8 @@ func unquote(text string) string {
 	return text
 }
 
-// expand does to a path what a shell does: in --data=~/muster, in variables and in files nobody else does it. What exists under the
-// very name stays what is meant.
+// expand does to a path what a shell does: in --data=~/muster, in variables and in files nobody else does it. What
+// exists under the very name stays what is meant.
 func expand(path string) (string, error) {
 	if _, err := os.Lstat(path); err == nil || !strings.ContainsAny(path, "~$") {
 		return path, nil
@@ -168,13 +168,15 @@ func (c Config) doubts(from sources, environ []string) (list []string) {
 		list = append(list, "no settings of muster, though they begin with "+envPrefix+": "+strings.Join(others, ", "))
 	}
 	if c.commentFirst() {
-		list = append(list, "cluster-secret-file begins with a comment, which nodes of the first release use as the secret, and this one "+
+		list = append(list, "cluster-secret-file begins with a comment, which nodes of the first release use as the "+
+			"secret, and this one "+
 			"does not believe: before you upgrade them, move it below the secret")
 	}
 	for _, s := range settings() {
 		text := fmt.Sprint(s.In(c).Interface())
 		if s.Path && strings.HasPrefix(text, "~") {
-			list = append(list, fmt.Sprintf("%s: %s is not in your home directory; it exists under this very name and so is used", from[s.Name], text))
+			list = append(list, fmt.Sprintf("%s: %s is not in your home directory; it exists under this very name "+
+				"and so is used", from[s.Name], text))
 		}
 	}
 	return list

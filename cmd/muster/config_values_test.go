@@ -91,7 +91,8 @@ api-key: |
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := fmt.Sprintln(cfg.NodeName, cfg.Zone, cfg.Audience, cfg.Issuer, cfg.LogLevel, cfg.Edge.MaxConns, cfg.StormGuard, len(cfg.DefaultAudience), cfg.Webhook)
+	got := fmt.Sprintln(cfg.NodeName, cfg.Zone, cfg.Audience, cfg.Issuer, cfg.LogLevel, cfg.Edge.MaxConns,
+		cfg.StormGuard, len(cfg.DefaultAudience), cfg.Webhook)
 	if want := "007 1.10 010000 yes warn 10000 true 2 \n"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
@@ -111,7 +112,8 @@ func TestFilesOfWindows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, file := range map[string]string{"CRLF": text, "BOM": "\ufeff" + text, "UTF-16": string(wide), "documents": "---\n" + text + "...\n---\n"} {
+	for name, file := range map[string]string{"CRLF": text, "BOM": "\ufeff" + text, "UTF-16": string(wide),
+		"documents": "---\n" + text + "...\n---\n"} {
 		cfg, _, err := load(t, file, nil)
 		if err != nil || cfg.Zone != "Köln" || len(cfg.Origin) != 2 || cfg.Origin[1] != "https://b" {
 			t.Errorf("%s: %q %q (%v)", name, cfg.Zone, cfg.Origin, err)
@@ -129,7 +131,8 @@ func TestDirectoryThatExistsStays(t *testing.T) {
 	if err != nil || cfg.Data != "~/muster" {
 		t.Errorf("data %q (%v)", cfg.Data, err)
 	}
-	if why := fmt.Sprint(cfg.doubts(from, nil)); !strings.Contains(why, "--data: ~/muster is not in your home directory") {
+	if why := fmt.Sprint(cfg.doubts(from, nil)); !strings.Contains(why,
+		"--data: ~/muster is not in your home directory") {
 		t.Errorf("warnings %q", why)
 	}
 }
@@ -138,7 +141,8 @@ func TestDirectoryThatExistsStays(t *testing.T) {
 func TestVariablesOfOthers(t *testing.T) {
 	environ := []string{
 		"MUSTER_PORT=tcp://10.0.0.1:8000", "MUSTER_SERVICE_HOST=10.0.0.1", "MUSTER_PORT_8000_TCP_ADDR=10.0.0.1",
-		"MUSTER_RAFT_PORT=tcp://10.0.0.1:7948", "MUSTER_CRAFT_PORT=tcp://10.0.0.1:1", // of services named muster-raft and muster-craft
+		// of services named muster-raft and muster-craft
+		"MUSTER_RAFT_PORT=tcp://10.0.0.1:7948", "MUSTER_CRAFT_PORT=tcp://10.0.0.1:1",
 		"MUSTER_API=https://muster.example", "MUSTER_ZONE=a",
 	}
 	cfg, from, err := load(t, "", environ, "--dev")
@@ -158,8 +162,17 @@ func TestVariablesOfOthers(t *testing.T) {
 
 func TestOneLetterAway(t *testing.T) {
 	for pair, want := range map[string]bool{
-		"listen listen": true, "listn listen": true, "lissten listen": true, "lisden listen": true, "lisetn listen": true,
-		"port pong": false, "api api-key": false, "ab ba": true, "abc cba": false, "a b": true, "xlisten listeny": false,
+		"listen listen":   true,
+		"listn listen":    true,
+		"lissten listen":  true,
+		"lisden listen":   true,
+		"lisetn listen":   true,
+		"port pong":       false,
+		"api api-key":     false,
+		"ab ba":           true,
+		"abc cba":         false,
+		"a b":             true,
+		"xlisten listeny": false,
 	} {
 		a, b, _ := strings.Cut(pair, " ")
 		if oneLetterAway(a, b) != want || oneLetterAway(b, a) != want {

@@ -48,8 +48,8 @@ func (m *peer) refused(t *testing.T, text string) {
 	t.Log(last)
 }
 
-// One node of three gets last night's copy of its disk. With a node that was down meanwhile it would be a majority that has
-// forgotten what was acknowledged.
+// One node of three gets last night's copy of its disk. With a node that was down meanwhile it would be a majority that
+// has forgotten what was acknowledged.
 func TestOlderDisk(t *testing.T) {
 	f := newFleet(t, "n1", "n2", "n3")
 	n1, n2, n3 := f.nodes["n1"], f.nodes["n2"], f.nodes["n3"]

@@ -93,13 +93,15 @@ func TestSystemdUnit(t *testing.T) {
 	}
 	_, line, _ := strings.Cut(unit, "\nExecStart=/usr/local/bin/muster ")
 	line, _, _ = strings.Cut(line, "\n")
-	accepts(t, strings.Fields(strings.Replace(line, "/etc/muster/muster.yaml", settings, 1)), regexp.MustCompile(`MUSTER_\w+`).FindAllString(unit, -1)...)
+	accepts(t, strings.Fields(strings.Replace(line, "/etc/muster/muster.yaml", settings, 1)),
+		regexp.MustCompile(`MUSTER_\w+`).FindAllString(unit, -1)...)
 
 	if !strings.Contains(unit, "\nStartLimitIntervalSec=0\n") {
 		t.Error("systemd gives up after five quick failures")
 	}
 	file := filepath.Join(t.TempDir(), "muster.service")
-	if err := os.WriteFile(file, []byte(strings.Replace(unit, "/usr/local/bin/muster", os.Args[0], 1)), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(strings.Replace(unit, "/usr/local/bin/muster", os.Args[0], 1)),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	out, err := exec.Command("systemd-analyze", "verify", file).CombinedOutput()

@@ -104,7 +104,8 @@ var inSettings = template.FuncMap{
 	},
 }
 
-var firstSettings = template.Must(template.New("").Funcs(inSettings).Parse(`# Settings of muster serve, which muster serve --help explains.
+var firstSettings = template.Must(
+	template.New("").Funcs(inSettings).Parse(`# Settings of muster serve, which muster serve --help explains.
 
 listen: 0.0.0.0:8000          # clients
 api-listen: 127.0.0.1:8001    # your backend

@@ -62,7 +62,8 @@ func newLogQueue(cfg Config, w io.Writer) *logQueue {
 			return b.Bytes()
 		},
 		dropped: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "muster_log_dropped_total", Help: "Lines of the log that were dropped because nobody read them in time.",
+			Name: "muster_log_dropped_total",
+			Help: "Lines of the log that were dropped because nobody read them in time.",
 		}),
 	}
 	q.more.L = &q.mu

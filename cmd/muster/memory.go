@@ -16,8 +16,8 @@ const (
 	cacheShare = 1.0 / 8
 )
 
-// followContainer fills in the memory settings that nobody has set: Go's own variables GOGC and GOMEMLIMIT count first, then
-// the limit of the container.
+// followContainer fills in the memory settings that nobody has set: Go's own variables GOGC and GOMEMLIMIT count first,
+// then the limit of the container.
 func (c *Config) followContainer(from sources, container func() (uint64, error)) {
 	if from["gogc"] == "default" && os.Getenv("GOGC") != "" {
 		c.GOGC, from["gogc"] = collectorPercent(), "GOGC"
@@ -31,7 +31,8 @@ func (c *Config) followContainer(from sources, container func() (uint64, error))
 			c.GOMEMLIMIT, from["gomemlimit"] = mebibytes(float64(limit)*heapShare), "container"
 		}
 	}
-	if cache, _ := node.ParseBytes("cache", c.Cache); limited && from["cache"] == "default" && float64(limit)*cacheShare < float64(cache) {
+	if cache, _ := node.ParseBytes("cache", c.Cache); limited && from["cache"] == "default" &&
+		float64(limit)*cacheShare < float64(cache) {
 		c.Cache, from["cache"] = mebibytes(max(float64(limit)*cacheShare, node.MinCache)), "container"
 	}
 }
@@ -58,8 +59,8 @@ func limitMemory(cfg Config, from sources) {
 	}
 }
 
-// paceCollector makes the collector's percentage one of the heap without the store's buffers, until ctx ends. These are as large as the
-// settings say, and would take that much again for garbage that they do not make.
+// paceCollector makes the collector's percentage one of the heap without the store's buffers, until ctx ends. These are
+// as large as the settings say, and would take that much again for garbage that they do not make.
 func paceCollector(ctx context.Context, percent int, buffers func() int64) {
 	if percent < 0 {
 		return // switched off

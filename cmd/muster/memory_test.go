@@ -20,12 +20,14 @@ func TestMemoryFollowsTheContainer(t *testing.T) {
 		container               func() (uint64, error)
 		cache, limit, limitFrom string
 	}{
-		"no container":     {container: none, cache: "64MiB", limitFrom: "default"},
-		"large container":  {container: container(2 << 30), cache: "64MiB", limit: "1638MiB", limitFrom: "container"},
-		"small container":  {container: container(256 << 20), cache: "32MiB", limit: "204MiB", limitFrom: "container"},
-		"tiny container":   {container: container(32 << 20), cache: "8MiB", limit: "25MiB", limitFrom: "container"},
-		"set":              {args: []string{"--gomemlimit=1GiB", "--cache=128MiB"}, container: container(256 << 20), cache: "128MiB", limit: "1GiB", limitFrom: "--gomemlimit"},
-		"Go's own setting": {env: map[string]string{"GOMEMLIMIT": "300000000"}, container: container(1 << 30), cache: "64MiB", limit: "300000000", limitFrom: "GOMEMLIMIT"},
+		"no container":    {container: none, cache: "64MiB", limitFrom: "default"},
+		"large container": {container: container(2 << 30), cache: "64MiB", limit: "1638MiB", limitFrom: "container"},
+		"small container": {container: container(256 << 20), cache: "32MiB", limit: "204MiB", limitFrom: "container"},
+		"tiny container":  {container: container(32 << 20), cache: "8MiB", limit: "25MiB", limitFrom: "container"},
+		"set": {args: []string{"--gomemlimit=1GiB", "--cache=128MiB"}, container: container(256 << 20),
+			cache: "128MiB", limit: "1GiB", limitFrom: "--gomemlimit"},
+		"Go's own setting": {env: map[string]string{"GOMEMLIMIT": "300000000"}, container: container(1 << 30),
+			cache: "64MiB", limit: "300000000", limitFrom: "GOMEMLIMIT"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("GOMEMLIMIT", "")

@@ -56,7 +56,8 @@ func TestOldDataOpens(t *testing.T) {
 
 // expect compares all that is kept, but for one member.
 func (was oldAnswers) expect(t *testing.T, dir, but string) {
-	_, url, api := serveChild(t, "--data", dir, "--clock-file", clockAt(t, was.Made), "--events", "--events-keep", "720h", "--outbox-ttl", "720h")
+	_, url, api := serveChild(t, "--data", dir, "--clock-file", clockAt(t, was.Made), "--events", "--events-keep",
+		"720h", "--outbox-ttl", "720h")
 	for path, want := range was.Answers {
 		var is map[string]any
 		if err := json.Unmarshal([]byte(call(t, api, path, "")), &is); err != nil {
@@ -84,16 +85,16 @@ func clockAt(t *testing.T, ms int64) string {
 	return file
 }
 
-// The first release did not tell users who names them. Those who named xena under it forget her all the same when she is
-// erased: rolf in a rule, gwen in a grant, carl who has approved her in advance, and wim, for whom she waits.
+// The first release did not tell users who names them. Those who named xena under it forget her all the same when she
+// is erased: rolf in a rule, gwen in a grant, carl who has approved her in advance, and wim, for whom she waits.
 func TestEraseReachesOldNames(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	if err := os.CopyFS(dir, os.DirFS(oldData+"/named")); err != nil {
 		t.Fatal(err)
 	}
 	_, _, api := serveChild(t, "--data", dir, "--clock-file", clockAt(t, 1797997458890))
-	names := map[string]string{"explain/rolf?watcher=xena": `"rule only: listed"`, "explain/gwen?watcher=xena": `"grant"`,
-		"users/carl/contacts": `"xena"`, "explain/wim": `"deadline"`}
+	names := map[string]string{"explain/rolf?watcher=xena": `"rule only: listed"`,
+		"explain/gwen?watcher=xena": `"grant"`, "users/carl/contacts": `"xena"`, "explain/wim": `"deadline"`}
 	for path, name := range names {
 		if doc := call(t, api, "/v1/"+path, ""); !strings.Contains(doc, name) {
 			t.Fatalf("%s is without %s: %s", path, name, doc)
@@ -104,7 +105,8 @@ func TestEraseReachesOldNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	req.Header.Set("Authorization", "Bearer "+devSecret)
-	if resp, err := http.DefaultClient.Do(req); err != nil || resp.Body.Close() != nil || resp.StatusCode != http.StatusOK {
+	if resp, err := http.DefaultClient.Do(req); err != nil || resp.Body.Close() != nil ||
+		resp.StatusCode != http.StatusOK {
 		t.Fatal(resp, err)
 	}
 	for path, name := range names {
@@ -145,7 +147,9 @@ func outboxOfOld(t *testing.T, url, user string, n int) (ids []string) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	client, err := sdk.Dial(ctx, url, sdk.Options{Token: token, DeviceID: "tablet", Outbox: new(sdk.MemoryPosition), Wait: true})
+	client, err := sdk.Dial(ctx, url, sdk.Options{
+		Token: token, DeviceID: "tablet", Outbox: new(sdk.MemoryPosition), Wait: true,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

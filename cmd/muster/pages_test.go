@@ -166,13 +166,15 @@ func (d *desk) script(b block) string {
 	return script + fmt.Sprintf("{\nexec %s} >%s 2>&1 &\nlasts $! %s '%s'\n", last, log, log, sign)
 }
 
-// published puts the Go client of this checkout where git finds it as https://git.example/muster.git. Go has no network:
-// other modules are in its cache. Equal files make the same version there, so that the cache does not grow with each run.
+// published puts the Go client of this checkout where git finds it as https://git.example/muster.git. Go has no
+// network: other modules are in its cache. Equal files make the same version there, so that the cache does not grow
+// with each run.
 func (d *desk) published() []string {
 	for _, args := range []string{
 		"init --quiet --bare --initial-branch=main",
 		"-c core.bare=false --work-tree ../.. add ../../go.mod ../../go.sum ../../clients/go ../../clients/wire",
-		"-c core.bare=false --work-tree ../.. -c user.name=a -c user.email=a@b.example -c commit.gpgsign=false commit -qm all",
+		"-c core.bare=false --work-tree ../.. -c user.name=a -c user.email=a@b.example -c commit.gpgsign=false " +
+			"commit -qm all",
 	} {
 		cmd := exec.CommandContext(d.t.Context(), "git", strings.Fields(args)...)
 		cmd.Env = append(os.Environ(), "GIT_DIR="+d.tools+"/muster.git",
@@ -200,7 +202,8 @@ func runBlocks(t *testing.T, blocks []block) {
 	cmd.Dir = d.folder
 	cmd.Env = append(os.Environ(), asMuster+"=1", "CURL_HOME="+d.tools,
 		"PATH="+d.tools+":"+filepath.Join(d.folder, "bin")+":"+os.Getenv("PATH"),
-		"MUSTER_LISTEN="+d.free("127.0.0.1:8000"), "MUSTER_API_LISTEN="+d.free("127.0.0.1:8001"), "MUSTER_DRAIN_WINDOW=0s")
+		"MUSTER_LISTEN="+d.free("127.0.0.1:8000"), "MUSTER_API_LISTEN="+d.free("127.0.0.1:8001"),
+		"MUSTER_DRAIN_WINDOW=0s")
 	if strings.Contains(script, "git.example") {
 		cmd.Env = append(cmd.Env, d.published()...)
 	}

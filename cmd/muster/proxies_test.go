@@ -38,22 +38,26 @@ var proxies = map[string]proxy{
 	"nginx": {"nginx.conf", "127.0.0.2", []string{"usr/sbin/nginx", "-e", "stderr", "-c"}, func(addr string) []string {
 		return []string{
 			"listen 443", "listen " + addr,
-			"upstream muster {", "daemon off;\nmaster_process off;\npid /etc/ssl/pid;\nevents {}\nhttp {\naccess_log off;\n" + temporary + "upstream muster {",
-			"\n  }\n}\n", "\n  }\n}\n}\n",
+			"upstream muster {",
+			"daemon off;\nmaster_process off;\npid /etc/ssl/pid;\nevents {}\nhttp {\naccess_log off;\n" + temporary +
+				"upstream muster {", "\n  }\n}\n", "\n  }\n}\n}\n",
 		}
 	}},
 	"haproxy": {"haproxy.cfg", "127.0.0.3", []string{"usr/sbin/haproxy", "-db", "-f"}, func(addr string) []string {
 		return []string{"bind :443", "bind " + addr, "maxconn 100000", "maxconn 100"}
 	}},
-	"caddy": {"Caddyfile", "127.0.0.4", []string{"usr/bin/caddy", "run", "--adapter", "caddyfile", "--config"}, func(addr string) []string {
-		return []string{"chat.example {", "{\nadmin off\nauto_https off\n}\nhttps://" + addr + " {\ntls /etc/ssl/chat.example.pem /etc/ssl/chat.example.key"}
-	}},
+	"caddy": {"Caddyfile", "127.0.0.4", []string{"usr/bin/caddy", "run", "--adapter", "caddyfile", "--config"},
+		func(addr string) []string {
+			return []string{"chat.example {", "{\nadmin off\nauto_https off\n}\nhttps://" + addr +
+				" {\ntls /etc/ssl/chat.example.pem /etc/ssl/chat.example.key"}
+		}},
 }
 
-// The proxies of Debian, with the settings of docs/deploy, let browsers with the site's own pages in, and no others, though
-// two of the three nodes are down, and tell who they are.
+// The proxies of Debian, with the settings of docs/deploy, let browsers with the site's own pages in, and no others,
+// though two of the three nodes are down, and tell who they are.
 func TestProxies(t *testing.T) {
-	m := spawn(t, "serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--trusted-proxy", "127.0.0.1",
+	m := spawn(t, "serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--api-listen",
+		"127.0.0.1:0", "--trusted-proxy", "127.0.0.1",
 		"--jwt-key", strings.Repeat("secret", 6), "--api-key", strings.Repeat("key", 12))
 	_, node, _ := strings.Cut(m.line("ready listen="), "listen=")
 	node, _, _ = strings.Cut(node, " ")
@@ -147,12 +151,15 @@ func (p proxy) run(t *testing.T, dir string) {
 	})
 }
 
-// Plain settings for the HTTP API, which say nothing of streams; ADDR is the proxy's address, NODE muster's, DIR for files.
+// Plain settings for the HTTP API, which say nothing of streams; ADDR is the proxy's address, NODE muster's, DIR for
+// files.
 var plainProxies = map[string]string{
 	"nginx": "daemon off;\nmaster_process off;\npid DIR/pid;\nevents {}\nhttp {\naccess_log off;\n" +
-		strings.ReplaceAll(temporary, "/etc/ssl", "DIR") + "server {\nlisten ADDR;\nlocation / { proxy_pass http://NODE; }\n}\n}\n",
-	"haproxy": "defaults\n  mode http\n  timeout connect 5s\n  timeout client 30s\n  timeout server 30s\nlisten api\n  bind ADDR\n  server n NODE\n",
-	"caddy":   "{\nadmin off\nauto_https off\n}\nhttp://ADDR {\nreverse_proxy NODE\n}\n",
+		strings.ReplaceAll(temporary, "/etc/ssl", "DIR") +
+		"server {\nlisten ADDR;\nlocation / { proxy_pass http://NODE; }\n}\n}\n",
+	"haproxy": "defaults\n  mode http\n  timeout connect 5s\n  timeout client 30s\n  timeout server 30s\nlisten " +
+		"api\n  bind ADDR\n  server n NODE\n",
+	"caddy": "{\nadmin off\nauto_https off\n}\nhttp://ADDR {\nreverse_proxy NODE\n}\n",
 }
 
 // A stream of events comes through proxies that know nothing of it, and a HEAD of it ends.

@@ -29,8 +29,9 @@ type names map[string]bool
 
 func (n names) add(format string, args ...any) { n[fmt.Sprintf(format, args...)] = true }
 
-// A program written for the release finds all that it used: testdata/released.txt lists it. New things are fine, but for a field that
-// a known call did not demand. To add what a later release brought, print offered in a checkout of that release.
+// A program written for the release finds all that it used: testdata/released.txt lists it. New things are fine, but
+// for a field that a known call did not demand. To add what a later release brought, print offered in a checkout of
+// that release.
 func TestReleasedNamesStay(t *testing.T) {
 	text, err := os.ReadFile("testdata/released.txt")
 	if err != nil {
@@ -179,7 +180,8 @@ func (n names) addType(name string, spec *ast.TypeSpec) {
 
 var (
 	jsExport = regexp.MustCompile(`^export \{ (.*) \};`)
-	jsType   = regexp.MustCompile(`^(?:declare |export )?(class|function|interface|type) (\w+)(?:.* (?:extends|=) wire\.(\w+))?`)
+	jsType   = regexp.MustCompile(
+		`^(?:declare |export )?(class|function|interface|type) (\w+)(?:.* (?:extends|=) wire\.(\w+))?`)
 	jsMember = regexp.MustCompile(`^    (readonly |get )?(\w+)(\??:|\(|<)`)
 )
 
@@ -322,7 +324,8 @@ func (n names) addSchema(doc *openAPI, call, at string, s *schema) {
 	}
 }
 
-// addCommand adds a command and those below it. Each flag of serve is also a key of the YAML file and a variable of the environment.
+// addCommand adds a command and those below it. Each flag of serve is also a key of the YAML file and a variable of the
+// environment.
 func (n names) addCommand(c *cobra.Command) {
 	n.add("command %s", c.CommandPath())
 	c.Flags().VisitAll(func(f *pflag.Flag) {

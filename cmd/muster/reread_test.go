@@ -24,7 +24,8 @@ func TestHangupReadsKeysAgain(t *testing.T) {
 		}
 	}
 	write(was)
-	p := spawn(t, "serve", "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--data", t.TempDir(), "--jwt-key-file", file,
+	p := spawn(t, "serve", "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--data", t.TempDir(),
+		"--jwt-key-file", file,
 		"--api-key", "a key of the test alone")
 	address, _, _ := strings.Cut(strings.SplitAfter(p.line("ready listen="), "listen=")[1], " ")
 	dial := func(user, key string) (*sdk.Client, error) {

@@ -4,8 +4,8 @@ import (
 	"testing"
 )
 
-// One backup on two nodes, as an operator does who wants the cluster back: the second one does not become a cluster of its own
-// beside the first. What has served once serves on, whoever comes back.
+// One backup on two nodes, as an operator does who wants the cluster back: the second one does not become a cluster of
+// its own beside the first. What has served once serves on, whoever comes back.
 func TestRestoredTwice(t *testing.T) {
 	f := &fleet{t: t, nodes: map[string]*peer{}}
 	n1, n2 := f.add("n1", "--data", t.TempDir()), f.add("n2", "--data", t.TempDir())

@@ -8,14 +8,16 @@ import (
 	"muster/edge/auth"
 )
 
-// Whoever signs in after everybody was signed out gets in, and no token that was issued before does: also if the login server's
-// clock is ahead.
+// Whoever signs in after everybody was signed out gets in, and no token that was issued before does: also if the login
+// server's clock is ahead.
 func TestSignInAfterSignOutEverywhere(t *testing.T) {
 	s := boot(t)
 	for user, ahead := range map[string]time.Duration{"ann": 0, "bob": 30 * time.Second} {
 		comes := func(issued time.Time) *device {
 			t.Helper()
-			token, err := auth.Sign(auth.Secret(devSecret), auth.Claims{User: user, Issued: issued, Expires: issued.Add(time.Hour)})
+			token, err := auth.Sign(auth.Secret(devSecret), auth.Claims{
+				User: user, Issued: issued, Expires: issued.Add(time.Hour),
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -23,7 +25,8 @@ func TestSignInAfterSignOutEverywhere(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			d.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q,"device_id":"d","attempt":%d}}`, token, time.Now().UnixNano()))
+			d.send(fmt.Sprintf(`{"id":1,"connect":{"token":%q,"device_id":"d","attempt":%d}}`,
+				token, time.Now().UnixNano()))
 			d.await("the answer to connect", func() bool { return d.ready || d.closed != nil })
 			return d
 		}

@@ -15,17 +15,20 @@ import (
 var partOf = map[string]func(string) bool{
 	"cluster-secret": func(part string) bool { return len(part) >= stream.MinSecret },
 	"api-key":        func(part string) bool { return len(part) >= stream.MinSecret },
-	"webhook-secret": func(part string) bool { return strings.HasPrefix(part, "whsec_") }, // base64 may go on in the next line
+	// base64 may go on in the next line
+	"webhook-secret": func(part string) bool { return strings.HasPrefix(part, "whsec_") },
 }
 
-// secretItems reads a text with secrets between commas, one a line or in a JSON list. Signs around each are left to those who use it.
+// secretItems reads a text with secrets between commas, one a line or in a JSON list. Signs around each are left to
+// those who use it.
 func secretItems(name, text string) (list []string) {
 	if json.Unmarshal([]byte(text), &list) == nil {
 		return list
 	}
 	fits := partOf[name]
 	lines, _ := secret.Lines(text, fits)
-	if strings.Contains(text, "\n") && (len(lines) == 1 || !slices.ContainsFunc(lines, func(line string) bool { return !fits(line) })) {
+	if strings.Contains(text, "\n") &&
+		(len(lines) == 1 || !slices.ContainsFunc(lines, func(line string) bool { return !fits(line) })) {
 		return lines
 	}
 	for item := range strings.SplitSeq(text, ",") {
@@ -36,7 +39,8 @@ func secretItems(name, text string) (list []string) {
 	return list
 }
 
-// readSecret reads the file that a secret names as file:/PATH, as Kubernetes and Docker mount them. All else is the secret itself.
+// readSecret reads the file that a secret names as file:/PATH, as Kubernetes and Docker mount them. All else is the
+// secret itself.
 func readSecret(name, item string) ([]string, error) {
 	path, ok := strings.CutPrefix(secret.Clean(item), "file:")
 	switch {
@@ -60,10 +64,12 @@ func readSecret(name, item string) ([]string, error) {
 	return list, nil
 }
 
-// commentFirst tells whether the cluster-secret-file begins with a comment that nodes of the first release prove themselves with. It is
-// not believed, not even during an upgrade: whoever guesses it could say that such a node is still there.
+// commentFirst tells whether the cluster-secret-file begins with a comment that nodes of the first release prove
+// themselves with. It is not believed, not even during an upgrade: whoever guesses it could say that such a node is
+// still there.
 func (c *Config) commentFirst() bool {
 	text, err := os.ReadFile(c.ClusterSecretFile)
 	_, comments := secret.Lines(string(text), partOf["cluster-secret"])
-	return err == nil && len(comments) > 0 && len(comments[0]) >= stream.MinSecret && strings.HasPrefix(strings.TrimSpace(string(text)), comments[0])
+	return err == nil && len(comments) > 0 && len(comments[0]) >= stream.MinSecret &&
+		strings.HasPrefix(strings.TrimSpace(string(text)), comments[0])
 }

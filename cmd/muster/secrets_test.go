@@ -38,10 +38,20 @@ func TestClusterSecretHoweverWritten(t *testing.T) {
 		nodes[name] = list
 	}
 	for name, text := range map[string]string{
-		"plain": is, "mounted": is + "\n", "Windows": "\ufeff" + is + "\r\n", "blanks": "\n  " + is + " \n\n", "quoted": `"` + is + `"`,
-		"single quotes": "'" + is + "'\n", "two": is + "\n" + was + "\n", "with a comma": is + "," + was, "with comma and blank": is + ", " + was + "\n",
-		"JSON": `["` + is + `", "` + was + `"]`, "JSON in lines": "[\n\t\"" + is + "\",\n\t\"" + was + "\"\n]\n",
-		"commented": "# the secret of all nodes\n" + is + "\n", "comment behind": is + "\n# " + was + "\n", "UTF-16": utf16File(is + "\r\n"),
+		"plain":                is,
+		"mounted":              is + "\n",
+		"Windows":              "\ufeff" + is + "\r\n",
+		"blanks":               "\n  " + is + " \n\n",
+		"quoted":               `"` + is + `"`,
+		"single quotes":        "'" + is + "'\n",
+		"two":                  is + "\n" + was + "\n",
+		"with a comma":         is + "," + was,
+		"with comma and blank": is + ", " + was + "\n",
+		"JSON":                 `["` + is + `", "` + was + `"]`,
+		"JSON in lines":        "[\n\t\"" + is + "\",\n\t\"" + was + "\"\n]\n",
+		"commented":            "# the secret of all nodes\n" + is + "\n",
+		"comment behind":       is + "\n# " + was + "\n",
+		"UTF-16":               utf16File(is + "\r\n"),
 	} {
 		list, err := secretsIn(writeSecrets(t, text))
 		add("file, "+name, list, err)
@@ -55,7 +65,9 @@ func TestClusterSecretHoweverWritten(t *testing.T) {
 	}
 	for a, uses := range nodes {
 		for b, believes := range nodes {
-			if !slices.ContainsFunc(believes, func(s string) bool { return slices.Contains(secret.Spellings(s), uses[0]) }) {
+			if !slices.ContainsFunc(believes, func(s string) bool {
+				return slices.Contains(secret.Spellings(s), uses[0])
+			}) {
 				t.Errorf("%s uses %q, and %s believes %q", a, uses[0], b, believes)
 			}
 		}
@@ -70,13 +82,15 @@ func utf16File(text string) string {
 	return wide
 }
 
-// During a rolling upgrade nodes of the first release read the same file: they take each line as it stands, use the first and
-// believe all.
+// During a rolling upgrade nodes of the first release read the same file: they take each line as it stands, use the
+// first and believe all.
 func TestClusterSecretOfTheFirstRelease(t *testing.T) {
 	for _, text := range []string{
-		"a secret of all nodes\n", `"a secret of all nodes"`, "\ufeffa secret of all nodes\r\n", "a secret of all nodes\nanother secret of them",
-		"a secret of all nodes\n# the secret of all nodes\n", "#a-secret-like-this", "one secret, with a comma", "'a secret', they say",
-		"uT7$kq2!mZp0^vRd9#Lw,x3&Yb8*Gh1(Nf6)Jc5", // as programs make passwords
+		"a secret of all nodes\n", `"a secret of all nodes"`, "\ufeffa secret of all nodes\r\n",
+		"a secret of all nodes\nanother secret of them", "a secret of all nodes\n# the secret of all nodes\n",
+		// as programs make passwords
+		"#a-secret-like-this", "one secret, with a comma", "'a secret', they say",
+		"uT7$kq2!mZp0^vRd9#Lw,x3&Yb8*Gh1(Nf6)Jc5",
 	} {
 		var first []string
 		for line := range strings.Lines(text) {
@@ -94,8 +108,10 @@ func TestClusterSecretOfTheFirstRelease(t *testing.T) {
 // They use a comment that comes first. It can be guessed, so it is not believed, but warned about.
 func TestCommentIsNoSecret(t *testing.T) {
 	for text, want := range map[string]bool{
-		"# the secret of all nodes\na secret of all nodes\n": true, "a secret of all nodes\n# the secret of all nodes\n": false,
-		"# short\na secret of all nodes\n": false, "#a-secret-like-this": false,
+		"# the secret of all nodes\na secret of all nodes\n": true,
+		"a secret of all nodes\n# the secret of all nodes\n": false,
+		"# short\na secret of all nodes\n":                   false,
+		"#a-secret-like-this":                                false,
 	} {
 		cfg, from, err := load(t, "", nil, "--cluster-secret-file", writeSecrets(t, text))
 		if err != nil {
@@ -130,7 +146,8 @@ func TestNoSecrets(t *testing.T) {
 	}
 	key := strings.Repeat("k", 32)
 	for _, args := range [][]string{
-		{"--jwt-key", key, "--api-key", file}, {"--jwt-key", file, "--api-key", key}, {"--jwt-key", key, "--api-key", key, "--cluster-secret", file},
+		{"--jwt-key", key, "--api-key", file}, {"--jwt-key", file, "--api-key", key},
+		{"--jwt-key", key, "--api-key", key, "--cluster-secret", file},
 	} {
 		cfg, from, err := load(t, "", nil, args...)
 		if err == nil {
@@ -142,7 +159,8 @@ func TestNoSecrets(t *testing.T) {
 		if err == nil {
 			_, err = cfg.SigningKey()
 		}
-		if name := strings.TrimPrefix(args[len(args)-2], "--"); err == nil || strings.Contains(err.Error(), "a secret of all nodes") {
+		if name := strings.TrimPrefix(args[len(args)-2], "--"); err == nil ||
+			strings.Contains(err.Error(), "a secret of all nodes") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -151,15 +169,16 @@ func TestNoSecrets(t *testing.T) {
 // Secrets that have one spelling only are read from any.
 func TestSecretsOfVariables(t *testing.T) {
 	const one, other = "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIz", "whsec_MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTI0"
-	for _, text := range []string{one + "," + other, one + "\n" + other + "\n", `"` + one + "," + other + `"`, `["` + one + `","` + other + `"]`} {
+	for _, text := range []string{one + "," + other, one + "\n" + other + "\n", `"` + one + "," + other + `"`,
+		`["` + one + `","` + other + `"]`} {
 		cfg, _, err := load(t, "", []string{"MUSTER_WEBHOOK_SECRET=" + text})
 		if got := secret.CleanAll(cfg.WebhookSecret); err != nil || !slices.Equal(got, []string{one, other}) {
 			t.Errorf("%q is %q (%v)", text, got, err)
 		}
 	}
 	for _, text := range []string{
-		"file:" + writeSecrets(t, "# old, and new\n"+one+"\n"+other+"\n"), "file:" + writeSecrets(t, "\ufeff"+one+","+other) + "\n",
-		one + ",file:" + writeSecrets(t, other+"\r\n"),
+		"file:" + writeSecrets(t, "# old, and new\n"+one+"\n"+other+"\n"),
+		"file:" + writeSecrets(t, "\ufeff"+one+","+other) + "\n", one + ",file:" + writeSecrets(t, other+"\r\n"),
 	} {
 		for _, args := range [][]string{{"--webhook-secret", text}, nil} {
 			cfg, _, err := load(t, "webhook-secret: |\n  "+text, nil, args...)
@@ -168,10 +187,12 @@ func TestSecretsOfVariables(t *testing.T) {
 			}
 		}
 	}
-	if _, _, err := load(t, "", nil, "--api-key", "file:/nowhere"); err == nil || !strings.Contains(err.Error(), "/nowhere") {
+	if _, _, err := load(t, "", nil, "--api-key", "file:/nowhere"); err == nil ||
+		!strings.Contains(err.Error(), "/nowhere") {
 		t.Errorf("no file: %v", err)
 	}
-	if cfg, _, err := load(t, "", nil, "--api-key", "file:a-key-of-this-app"); err != nil || cfg.APIKey[0] != "file:a-key-of-this-app" {
+	if cfg, _, err := load(t, "", nil, "--api-key", "file:a-key-of-this-app"); err != nil ||
+		cfg.APIKey[0] != "file:a-key-of-this-app" {
 		t.Errorf("a key of the app called file: %q, %v", cfg.APIKey, err)
 	}
 	wrapped := one[:20] + "\n" + one[20:] // as openssl rand -base64 writes a long one

@@ -8,8 +8,8 @@ import (
 	"unicode"
 )
 
-// textOutput is where commands print. What could steer a terminal is shown there instead: a user has written it, or a server
-// that is asked. It is written as in JSON, whose strings so stay what they are.
+// textOutput is where commands print. What could steer a terminal is shown there instead: a user has written it, or a
+// server that is asked. It is written as in JSON, whose strings so stay what they are.
 type textOutput struct{ io.Writer }
 
 func (t textOutput) Write(p []byte) (int, error) {

@@ -36,7 +36,8 @@ func TestUsersTextStaysText(t *testing.T) {
 		cmd.Env = append(os.Environ(), asMuster+"=1")
 		return cmd
 	}
-	for _, args := range [][]string{{"explain", "eve"}, {"explain", "eve", "--json"}, {"explain", evil}, {"drain", evil}} {
+	for _, args := range [][]string{{"explain", "eve"}, {"explain", "eve", "--json"}, {"explain", evil},
+		{"drain", evil}} {
 		text, _ := run(append(args, "--api", api)...).CombinedOutput() // a node of that name is refused, by name
 		if strings.ContainsFunc(string(text), steers) {
 			t.Errorf("%q steers: %q", args, text)

@@ -8,9 +8,10 @@ import (
 	"time"
 )
 
-// threads gives the process one thread more than it may use processors while its disk is busy. A sync holds the processor of the
-// thread that waits for it: with a thread for each of them, too few sends share a sync, and their rate halves. Where
-// little is synced the additional thread only looks for work in vain, which costs a quarter of the CPU of slow changes.
+// threads gives the process one thread more than it may use processors while its disk is busy. A sync holds the
+// processor of the thread that waits for it: with a thread for each of them, too few sends share a sync, and their rate
+// halves. Where little is synced the additional thread only looks for work in vain, which costs a quarter of the CPU of
+// slow changes.
 type threads struct{ more atomic.Int32 }
 
 // Shares of the time that syncs take, from which the disk counts as busy and below which it does not any more.
@@ -22,7 +23,8 @@ const (
 // processors is how many the process may use.
 func (t *threads) processors() int { return runtime.GOMAXPROCS(0) - int(t.more.Load()) }
 
-// follow looks once a second at how long syncs took in all, in ns, until ctx ends. Whoever has set GOMAXPROCS is obeyed.
+// follow looks once a second at how long syncs took in all, in ns, until ctx ends. Whoever has set GOMAXPROCS is
+// obeyed.
 func (t *threads) follow(ctx context.Context, synced *atomic.Uint64) {
 	if os.Getenv("GOMAXPROCS") != "" {
 		return

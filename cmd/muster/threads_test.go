@@ -32,7 +32,8 @@ func TestThreadForTheDisk(t *testing.T) {
 			synced.Add(uint64(second.share * float64(time.Second)))
 			time.Sleep(time.Second)
 			if got := runtime.GOMAXPROCS(0); got != usual+second.more || threads.processors() != usual {
-				t.Errorf("syncs take %v of the time: %d threads for %d processors", second.share, got, threads.processors())
+				t.Errorf("syncs take %v of the time: %d threads for %d processors",
+					second.share, got, threads.processors())
 			}
 		}
 		stop()

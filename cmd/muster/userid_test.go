@@ -16,8 +16,9 @@ import (
 
 // Ids as login providers make them, and what would break if somebody took ids apart.
 var oddUsers = []string{
-	"auth0|5f7c", "user:42", "Zo\u00eb", "Zoe\u0308", "42", "google-oauth2|1/2", "a//b/../c", "/", "%2F", "a+b&c=d?e#f;g",
-	`CORP\zoe "z" <b>`, "山田\u3000太郎", "😀", "a,b", "__proto__", "2026-01-02T03:04:05Z", strings.Repeat("ë", 64),
+	"auth0|5f7c", "user:42", "Zo\u00eb", "Zoe\u0308", "42", "google-oauth2|1/2", "a//b/../c", "/", "%2F",
+	"a+b&c=d?e#f;g", `CORP\zoe "z" <b>`, "山田\u3000太郎", "😀", "a,b", "__proto__", "2026-01-02T03:04:05Z",
+	strings.Repeat("ë", 64),
 }
 
 // Whoever a token names can do all that others can, and is the same everywhere.
@@ -26,7 +27,8 @@ func TestUserIDs(t *testing.T) {
 	ctx := t.Context()
 	ask := func(method, path, body string) string {
 		t.Helper()
-		req, err := http.NewRequestWithContext(ctx, method, "http://"+s.APIAddr().String()+path, strings.NewReader(body))
+		req, err := http.NewRequestWithContext(ctx, method, "http://"+s.APIAddr().String()+path,
+			strings.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +81,8 @@ func TestUserIDs(t *testing.T) {
 		ask("POST", "/v1/users/ann/contacts/"+url.PathEscape(user), `{"action":"approve"}`)
 		body, _ := json.Marshal(map[string]string{"user": user})
 		ask("POST", "/v1/users/ann/notify_when", string(body))
-		if out, err := command("explain", user, "--watcher", user, "--api", "http://"+s.APIAddr().String()); err != nil || !strings.Contains(out, "dnd") {
+		if out, err := command("explain", user, "--watcher", user, "--api",
+			"http://"+s.APIAddr().String()); err != nil || !strings.Contains(out, "dnd") {
 			t.Errorf("%q: explain: %v %s", user, err, out)
 		}
 	}
@@ -147,8 +150,10 @@ func TestUserIDsDuringUpgrade(t *testing.T) {
 
 // Programs that read muster watch can tell an id from what follows.
 func TestWatchQuotesBlanks(t *testing.T) {
-	for user, want := range map[string]string{"auth0|5f7c": `auth0|5f7c online`, "John Smith": `"John Smith" online`, `"`: `"\"" online`} {
-		if line := changeLine(sdk.Presence{User: user, State: "online"}, time.Now()); !strings.HasSuffix(line, " "+want) {
+	for user, want := range map[string]string{"auth0|5f7c": `auth0|5f7c online`, "John Smith": `"John Smith" online`,
+		`"`: `"\"" online`} {
+		if line := changeLine(sdk.Presence{User: user, State: "online"},
+			time.Now()); !strings.HasSuffix(line, " "+want) {
 			t.Errorf("%s, want %s", line, want)
 		}
 	}
@@ -161,7 +166,8 @@ func TestUserClaim(t *testing.T) {
 	if err != nil {
 		t.Fatal(made, err)
 	}
-	resp, err := http.Post("http://"+s.Addr().String()+"/demo/token", "application/json", strings.NewReader(`{"user":"user:42"}`))
+	resp, err := http.Post("http://"+s.Addr().String()+"/demo/token",
+		"application/json", strings.NewReader(`{"user":"user:42"}`))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -139,7 +139,8 @@ func TestFilesystem(t *testing.T) {
 		}
 		dir := p.arg("data", "")
 		onDisk := slices.ContainsFunc(c.VolumeMounts, func(v core.VolumeMount) bool {
-			return v.MountPath == dir && slices.ContainsFunc(p.disks, func(d core.PersistentVolumeClaim) bool { return d.Name == v.Name })
+			return v.MountPath == dir &&
+				slices.ContainsFunc(p.disks, func(d core.PersistentVolumeClaim) bool { return d.Name == v.Name })
 		})
 		if p.arg("role", "both") != "edge" && !onDisk {
 			t.Errorf("%q is on no disk", dir)
@@ -150,12 +151,14 @@ func TestFilesystem(t *testing.T) {
 func TestALostMachineTakesOnePodOfEachKind(t *testing.T) {
 	each(t, func(t *testing.T, _ manifest, p pods) {
 		apart := slices.ContainsFunc(p.Spec.TopologySpreadConstraints, func(c core.TopologySpreadConstraint) bool {
-			return c.TopologyKey == core.LabelHostname && c.WhenUnsatisfiable == core.DoNotSchedule && c.MaxSkew == 1 && p.chosenBy(t, c.LabelSelector)
+			return c.TopologyKey == core.LabelHostname && c.WhenUnsatisfiable == core.DoNotSchedule && c.MaxSkew == 1 &&
+				p.chosenBy(t, c.LabelSelector)
 		})
 		if a := p.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
-			apart = apart || slices.ContainsFunc(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution, func(term core.PodAffinityTerm) bool {
-				return term.TopologyKey == core.LabelHostname && p.chosenBy(t, term.LabelSelector)
-			})
+			apart = apart || slices.ContainsFunc(a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution,
+				func(term core.PodAffinityTerm) bool {
+					return term.TopologyKey == core.LabelHostname && p.chosenBy(t, term.LabelSelector)
+				})
 		}
 		if !apart {
 			t.Error("all may run on one machine")
@@ -249,7 +252,8 @@ func TestSecret(t *testing.T) {
 			}
 			keys++
 			ref := e.ValueFrom.SecretKeyRef
-			if !strings.Contains(m.text, "create secret generic "+ref.Name+" ") || !strings.Contains(m.text, "--from-literal="+ref.Key+"=") {
+			if !strings.Contains(m.text, "create secret generic "+ref.Name+" ") ||
+				!strings.Contains(m.text, "--from-literal="+ref.Key+"=") {
 				t.Errorf("%s: nothing makes key %s of secret %s", e.Name, ref.Key, ref.Name)
 			}
 		}

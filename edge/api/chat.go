@@ -31,10 +31,13 @@ type (
 
 func (a *API) chatting() {
 	op := func(id, method, path, summary string) huma.Operation {
-		return huma.Operation{OperationID: id, Method: method, Path: path, Tags: []string{"rooms that last"}, Summary: summary}
+		return huma.Operation{
+			OperationID: id, Method: method, Path: path, Tags: []string{"rooms that last"}, Summary: summary,
+		}
 	}
 	const message, later = "/v1/rooms/{room}/messages/{offset}", "/v1/users/{id}/scheduled"
-	handle(a, op("react", http.MethodPost, message+"/reactions", "Put a user's reaction on a message, or end it"), a.react)
+	handle(a, op("react", http.MethodPost, message+"/reactions", "Put a user's reaction on a message, or end it"),
+		a.react)
 	handle(a, op("receipts", http.MethodGet, message+"/receipts", "Who has got a message, and read it"), a.receipts)
 	handle(a, op("append", http.MethodPost, message+"/append", "Add a piece to a message that grows"), a.append)
 	handle(a, op("list-scheduled", http.MethodGet, later, "A user's messages for later"), a.listScheduled)

@@ -22,8 +22,8 @@ func (a *API) check(ctx context.Context, from *request.Caller, c *wire.Command) 
 	return nil
 }
 
-// do runs a command for a user as its own client would, and waits until all of it is done. It returns the last thing that the core has
-// said.
+// do runs a command for a user as its own client would, and waits until all of it is done. It returns the last thing
+// that the core has said.
 func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (last *link.Down, err error) {
 	if err := a.check(ctx, &from, c); err != nil {
 		return nil, err

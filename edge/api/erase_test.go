@@ -43,7 +43,8 @@ func TestEraseAsksWhoNames(t *testing.T) {
 	}
 }
 
-// While a core of the first release may lead a shard, a user is erased as far as can be, and the call is to be repeated.
+// While a core of the first release may lead a shard, a user is erased as far as can be, and the call is to be
+// repeated.
 func TestEraseWhileUpgrading(t *testing.T) {
 	core := newFake(t)
 	core.naming = map[uint32][]string{3: {"gil"}, 60: {"bob"}}

@@ -84,7 +84,8 @@ func plainBody(w http.ResponseWriter, r *http.Request) *Error {
 		open := codings[strings.TrimPrefix(name, "x-")]
 		if open == nil {
 			w.Header().Set("Accept-Encoding", "gzip, deflate")
-			return httpError(http.StatusUnsupportedMediaType, fmt.Sprintf("Content-Encoding: want gzip or deflate, not %.64q", name))
+			return httpError(http.StatusUnsupportedMediaType,
+				fmt.Sprintf("Content-Encoding: want gzip or deflate, not %.64q", name))
 		}
 		plain, err := open(from)
 		if err != nil {
@@ -99,7 +100,8 @@ func plainBody(w http.ResponseWriter, r *http.Request) *Error {
 	text = inUTF8(text, charset)
 	if start := bytes.TrimLeft(text, " \t\r\n"); !isJSON && len(start) > 0 && start[0] != '{' {
 		w.Header().Set("Accept", "application/json")
-		return httpError(http.StatusUnsupportedMediaType, fmt.Sprintf("Content-Type: want application/json, not %.64q", kind))
+		return httpError(http.StatusUnsupportedMediaType,
+			fmt.Sprintf("Content-Type: want application/json, not %.64q", kind))
 	}
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Del("Content-Encoding")
@@ -190,7 +192,8 @@ func decode(data []byte, v any) error {
 		text, isNumber := strings.CutPrefix(wrong.Value, "number ")
 		n, _ := strconv.ParseFloat(text, 64)
 		whole, end := strconv.FormatFloat(n, 'f', -1, 64), int(wrong.Offset)
-		if !isNumber || n != math.Trunc(n) || math.Abs(n) >= 1<<53 || whole == text || !bytes.HasSuffix(data[:end], []byte(text)) {
+		if !isNumber || n != math.Trunc(n) || math.Abs(n) >= 1<<53 || whole == text ||
+			!bytes.HasSuffix(data[:end], []byte(text)) {
 			return err
 		}
 		data = slices.Concat(data[:end-len(text)], []byte(whole), data[end:])

@@ -66,17 +66,23 @@ func TestSpellings(t *testing.T) {
 		{"a broken parameter", "POST", status, "Content-Type: application/json;", zoe, 200, "Zoë 😀 €"},
 		{"curl -d", "POST", status, "Content-Type: application/x-www-form-urlencoded", zoe, 200, "Zoë 😀 €"},
 		{"fetch", "POST", status, "Content-Type: text/plain;charset=UTF-8", "\n " + zoe, 200, "Zoë 😀 €"},
-		{"an empty form", "POST", "/v1/users/alice/disconnect", "Content-Type: application/x-www-form-urlencoded|Transfer-Encoding: chunked", "", 200, ""},
+		{"an empty form", "POST", "/v1/users/alice/disconnect",
+			"Content-Type: application/x-www-form-urlencoded|Transfer-Encoding: chunked", "", 200, ""},
 		{"a form", "POST", status, "Content-Type: application/x-www-form-urlencoded", "state=dnd", 415, ""},
 		{"a mark", "POST", status, "Content-Type: application/json", "\ufeff" + zoe, 200, "Zoë 😀 €"},
-		{"UTF-16 from a file", "POST", status, "Content-Type: application/json", inUTF16("\ufeff"+zoe, 1), 200, "Zoë 😀 €"},
+		{"UTF-16 from a file", "POST", status, "Content-Type: application/json", inUTF16("\ufeff"+zoe, 1), 200,
+			"Zoë 😀 €"},
 		{"UTF-16", "POST", status, "Content-Type: application/json; charset=utf-16be", inUTF16(zoe, 0), 200, "Zoë 😀 €"},
 		{"half an emoji in UTF-16", "POST", status, "", strings.Replace(inUTF16(zoe, 0), "\xde\x00", "", 1), 400, ""},
-		{"Latin-1", "POST", status, "Content-Type: application/json; charset=ISO-8859-1", "{\"state\":\"dnd\",\"text\":\"Zo\xeb \x80\"}", 200, "Zoë €"},
-		{"said to be Latin-1", "POST", status, "Content-Type: application/json; charset=ISO-8859-1", zoe, 200, "Zoë 😀 €"},
-		{"Latin-1 that is not said", "POST", status, "Content-Type: application/json", "{\"state\":\"dnd\",\"text\":\"Zo\xeb\"}", 400, ""},
+		{"Latin-1", "POST", status, "Content-Type: application/json; charset=ISO-8859-1",
+			"{\"state\":\"dnd\",\"text\":\"Zo\xeb \x80\"}", 200, "Zoë €"},
+		{"said to be Latin-1", "POST", status, "Content-Type: application/json; charset=ISO-8859-1", zoe, 200,
+			"Zoë 😀 €"},
+		{"Latin-1 that is not said", "POST", status, "Content-Type: application/json",
+			"{\"state\":\"dnd\",\"text\":\"Zo\xeb\"}", 400, ""},
 		{"gzip", "POST", status, "Content-Type: application/json|Content-Encoding: gzip", gzipped(zoe), 200, "Zoë 😀 €"},
-		{"two codings", "POST", status, "Content-Encoding: identity, Deflate|Content-Encoding: X-GZIP", gzipped(deflated(zoe)), 200, "Zoë 😀 €"},
+		{"two codings", "POST", status, "Content-Encoding: identity, Deflate|Content-Encoding: X-GZIP",
+			gzipped(deflated(zoe)), 200, "Zoë 😀 €"},
 		{"no gzip any more", "POST", status, "Content-Encoding: gzip", zoe, 200, "Zoë 😀 €"},
 		{"no coding", "POST", status, "Content-Encoding: UTF-8", zoe, 200, "Zoë 😀 €"},
 		{"no JSON, nor gzip", "POST", status, "Content-Encoding: gzip", "dnd", 400, ""},
@@ -126,7 +132,15 @@ func TestNumbers(t *testing.T) {
 	core := newFake(t)
 	a := newAPI(t, core)
 	for text, want := range map[string]int64{
-		"60000": 60000, "60000.0": 60000, "6e4": 60000, "0.6E+5": 60000, "-0.0": 0, "60000.5": -1, "6e30": -1, "-6e4": -1, `"60000"`: -1,
+		"60000":   60000,
+		"60000.0": 60000,
+		"6e4":     60000,
+		"0.6E+5":  60000,
+		"-0.0":    0,
+		"60000.5": -1,
+		"6e30":    -1,
+		"-6e4":    -1,
+		`"60000"`: -1,
 	} {
 		core.sent = nil
 		body := fmt.Sprintf(`{"id":"c","activity":{"n":1.0},"priority":5e1,"ttl_ms":%s}`, text)
@@ -149,11 +163,23 @@ func TestNumbers(t *testing.T) {
 
 func TestWantsStream(t *testing.T) {
 	for accept, want := range map[string]bool{
-		"": false, "*/*": false, "application/json": false, "text/event-stream": true, "Text/Event-Stream": true, "text/*": true,
-		"text/event-stream; charset=utf-8": true, "text/event-stream;q=0": false, "text/event-stream; Q=0.0, */*": false,
-		"application/json, text/event-stream": true, "application/json, text/event-stream;q=0.9": false,
-		"application/json;q=0.5,text/event-stream;q=0.9": true, "text/event-stream,*/*;q=0.1": true, "text/event-streams": false,
-		"text/html, */*;q=0.8": false, "x, ;, text/event-stream": true, "text/event-stream;q=x": true,
+		"":                                    false,
+		"*/*":                                 false,
+		"application/json":                    false,
+		"text/event-stream":                   true,
+		"Text/Event-Stream":                   true,
+		"text/*":                              true,
+		"text/event-stream; charset=utf-8":    true,
+		"text/event-stream;q=0":               false,
+		"text/event-stream; Q=0.0, */*":       false,
+		"application/json, text/event-stream": true,
+		"application/json, text/event-stream;q=0.9":      false,
+		"application/json;q=0.5,text/event-stream;q=0.9": true,
+		"text/event-stream,*/*;q=0.1":                    true,
+		"text/event-streams":                             false,
+		"text/html, */*;q=0.8":                           false,
+		"x, ;, text/event-stream":                        true,
+		"text/event-stream;q=x":                          true,
 	} {
 		r := httptest.NewRequest("GET", "/", nil)
 		if accept != "" {
@@ -206,7 +232,8 @@ func TestHeadAndOptions(t *testing.T) {
 	}
 	for range 2 * maxStreams {
 		resp := ask(http.MethodHead, "/v1/events", "text/event-stream")
-		if resp.StatusCode != 200 || resp.Header.Get("Content-Type") != "text/event-stream" || resp.Header.Get("X-Accel-Buffering") != "no" {
+		if resp.StatusCode != 200 || resp.Header.Get("Content-Type") != "text/event-stream" ||
+			resp.Header.Get("X-Accel-Buffering") != "no" {
 			t.Fatalf("HEAD of the stream: %s %v", resp.Status, resp.Header)
 		}
 	}
@@ -228,12 +255,17 @@ func TestOldHTTP(t *testing.T) {
 	defer srv.Close()
 	defer a.Close()
 	for name, c := range map[string]struct{ request, answer string }{
-		"HTTP/1.0":     {"GET /v1/users/alice HTTP/1.0\r\nauthorization:Bearer KEY\r\n\r\n", "HTTP/1.0 200 OK"},
-		"a stream":     {"GET /v1/events HTTP/1.0\r\nauthorization: Bearer KEY\r\naccept:text/event-stream\r\n\r\n", "HTTP/1.0 200 OK"},
-		"absolute":     {"GET http://x/v1/users/alice HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer KEY\r\n\r\n", "HTTP/1.1 200 OK"},
-		"expectation":  {"POST /v1/presence HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer KEY\r\nExpect: 100-Continue\r\nContent-Length: 15\r\n\r\n", "HTTP/1.1 100 Continue"},
-		"no key":       {"POST /v1/presence HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 15\r\n\r\n", "HTTP/1.1 401 Unauthorized"},
-		"chunks":       {"POST /v1/presence HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer KEY\r\nTransfer-Encoding: chunked\r\n\r\nf\r\n{\"users\":[\"a\"]}\r\n0\r\n\r\n", "HTTP/1.1 200 OK"},
+		"HTTP/1.0": {"GET /v1/users/alice HTTP/1.0\r\nauthorization:Bearer KEY\r\n\r\n", "HTTP/1.0 200 OK"},
+		"a stream": {"GET /v1/events HTTP/1.0\r\nauthorization: Bearer KEY\r\naccept:text/event-stream\r\n\r\n",
+			"HTTP/1.0 200 OK"},
+		"absolute": {"GET http://x/v1/users/alice HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer KEY\r\n\r\n",
+			"HTTP/1.1 200 OK"},
+		"expectation": {"POST /v1/presence HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer KEY\r\nExpect: " +
+			"100-Continue\r\nContent-Length: 15\r\n\r\n", "HTTP/1.1 100 Continue"},
+		"no key": {"POST /v1/presence HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 15\r\n\r\n",
+			"HTTP/1.1 401 Unauthorized"},
+		"chunks": {"POST /v1/presence HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer KEY\r\nTransfer-Encoding: " +
+			"chunked\r\n\r\nf\r\n{\"users\":[\"a\"]}\r\n0\r\n\r\n", "HTTP/1.1 200 OK"},
 		"OPTIONS of *": {"OPTIONS * HTTP/1.1\r\nHost: x\r\n\r\n", "HTTP/1.1 200 OK"},
 	} {
 		conn, err := net.Dial("tcp", srv.Listener.Addr().String())
@@ -246,7 +278,8 @@ func TestOldHTTP(t *testing.T) {
 		if line, err := read.ReadString('\n'); strings.TrimSpace(line) != c.answer {
 			t.Errorf("%s: %q %v", name, line, err)
 		}
-		for line := ""; name == "a stream" && !strings.HasPrefix(line, "id: "); { // with nothing between the reader and the events
+		// with nothing between the reader and the events
+		for line := ""; name == "a stream" && !strings.HasPrefix(line, "id: "); {
 			if line, err = read.ReadString('\n'); err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
@@ -263,7 +296,8 @@ func FuzzPlainBody(f *testing.F) {
 		r.Header.Set("Content-Type", kind)
 		r.Header.Set("Content-Encoding", coding)
 		w := httptest.NewRecorder()
-		if refused := plainBody(w, r); refused != nil && (refused.status < 400 || refused.status > 499 || refused.Code != uint32(wire.CodeBadRequest) && refused.Code != uint32(wire.CodeTooLarge)) {
+		if refused := plainBody(w, r); refused != nil && (refused.status < 400 || refused.status > 499 ||
+			refused.Code != uint32(wire.CodeBadRequest) && refused.Code != uint32(wire.CodeTooLarge)) {
 			t.Error(fmt.Sprint(refused.status, refused))
 		}
 	})

@@ -10,7 +10,8 @@ import (
 
 // A key is the same whatever stands around it, where it is configured and where it is used.
 func TestKeyHoweverWritten(t *testing.T) {
-	for _, setting := range []string{shopKey, shopKey + "\n", `"` + shopKey + `"`, "\ufeff" + shopKey + "\r\n", `"any:` + shopKey + `"`, `any:"` + shopKey + `"`} {
+	for _, setting := range []string{shopKey, shopKey + "\n", `"` + shopKey + `"`, "\ufeff" + shopKey + "\r\n",
+		`"any:` + shopKey + `"`, `any:"` + shopKey + `"`} {
 		key, err := ParseKey(setting, false)
 		if err != nil {
 			t.Errorf("%q: %v", setting, err)
@@ -47,7 +48,8 @@ func TestNewKindsWaitForAllNodes(t *testing.T) {
 		{"POST", "/v1/users/ann/contacts/Zo%C3%AB", `{"action":"subscribe"}`},
 		{"POST", "/v1/users/ann/audience", `{"state":{"rule":"only","users":["Zoë"]}}`},
 		{"POST", "/v1/users/ann/claims", `{"id":"c","activity":` + deep + `}`},
-		{"POST", "/v1/publish", `{"users":["ann"],"client_id":"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55","body":` + deep + `}`},
+		{"POST", "/v1/publish", `{"users":["ann"],"client_id":"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55","body":` + deep +
+			`}`},
 	} {
 		upgraded = false
 		wantError(t, do(a, newRequest(c.method, c.path, c.body)), http.StatusServiceUnavailable, wire.CodeNotReady)

@@ -62,7 +62,9 @@ func schemaWithout(m proto.Message, path ...string) *huma.Schema {
 	for _, name := range path {
 		delete(s.Properties, name)
 	}
-	s.Required = slices.DeleteFunc(s.Required, func(name string) bool { return name == "client_id" || slices.Contains(path, name) })
+	s.Required = slices.DeleteFunc(s.Required, func(name string) bool {
+		return name == "client_id" || slices.Contains(path, name)
+	})
 	return s
 }
 
@@ -85,7 +87,8 @@ var messageSchemas = sync.OnceValue(func() (all map[string]*messageSchema) {
 	return all
 })
 
-// schemaOf is the schema of a message. More may come with later versions of an answer, and nothing else goes into a request.
+// schemaOf is the schema of a message. More may come with later versions of an answer, and nothing else goes into a
+// request.
 func schemaOf(m proto.Message, more bool) *huma.Schema {
 	return messageSchemas()[string(m.ProtoReflect().Descriptor().Name())].schema(more)
 }

@@ -51,16 +51,18 @@ type deviceRequest struct {
 
 func (a *API) owned() {
 	handle(a, huma.Operation{
-		OperationID: "contact", Method: http.MethodPost, Path: "/v1/users/{id}/contacts/{contact}", Tags: []string{"contacts"},
-		Summary: "Ask for a contact, or answer, as the user would", Description: "The handshake of clients: the other user is asked.",
+		OperationID: "contact", Method: http.MethodPost, Path: "/v1/users/{id}/contacts/{contact}",
+		Tags: []string{"contacts"}, Summary: "Ask for a contact, or answer, as the user would",
+		Description: "The handshake of clients: the other user is asked.",
 	}, a.handshake)
 	handle(a, huma.Operation{
-		OperationID: "notify-when", Method: http.MethodPost, Path: "/v1/users/{id}/notify_when", Tags: []string{"outbox"},
-		Summary: "Put one entry into the user's outbox when another comes online", Description: "If the user may see the other then. The entry has the type notify_when.",
+		OperationID: "notify-when", Method: http.MethodPost, Path: "/v1/users/{id}/notify_when",
+		Tags: []string{"outbox"}, Summary: "Put one entry into the user's outbox when another comes online",
+		Description: "If the user may see the other then. The entry has the type notify_when.",
 	}, a.notifyWhen)
 	handle(a, huma.Operation{
-		OperationID: "device", Method: http.MethodPost, Path: "/v1/users/{id}/devices/{device}", Tags: []string{"outbox"},
-		Summary: "Register a device of a user for push, or forget it",
+		OperationID: "device", Method: http.MethodPost, Path: "/v1/users/{id}/devices/{device}",
+		Tags: []string{"outbox"}, Summary: "Register a device of a user for push, or forget it",
 	}, a.device)
 }
 
@@ -68,9 +70,10 @@ func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeRep
 	if in.Contact == in.ID {
 		return handshakeReply{}, badRequest("path.contact: a user has no relation to itself")
 	}
-	down, err := a.do(ctx, request.Caller{User: in.ID}, &wire.Command{Method: &wire.Command_Contact{Contact: &wire.Contact{
-		User: in.Contact, Action: in.Body.Action,
-	}}})
+	down, err := a.do(ctx, request.Caller{User: in.ID},
+		&wire.Command{Method: &wire.Command_Contact{Contact: &wire.Contact{
+			User: in.Contact, Action: in.Body.Action,
+		}}})
 	if err != nil {
 		return handshakeReply{}, err
 	}
@@ -83,9 +86,10 @@ func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeRep
 
 func (a *API) notifyWhen(ctx context.Context, in *notifyWhenRequest) (empty, error) {
 	b := &in.Body
-	_, err := a.do(ctx, request.Caller{User: in.ID}, &wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: &wire.NotifyWhen{
-		User: b.User, State: b.State, TtlMs: b.TTLMs, End: b.End,
-	}}})
+	_, err := a.do(ctx, request.Caller{User: in.ID},
+		&wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: &wire.NotifyWhen{
+			User: b.User, State: b.State, TtlMs: b.TTLMs, End: b.End,
+		}}})
 	return empty{}, err
 }
 

@@ -46,7 +46,8 @@ func TestPublishSoon(t *testing.T) {
 				t.Fatalf("the first are refused: %d", i)
 			}
 		}
-		if took := time.Since(began); took > 300*time.Millisecond || stored < 150 || stored == 1000 || stored != len(core.sent) {
+		if took := time.Since(began); took > 300*time.Millisecond || stored < 150 || stored == 1000 ||
+			stored != len(core.sent) {
 			t.Fatalf("%d stored, %d tried, in %v", stored, len(core.sent), took)
 		}
 	})

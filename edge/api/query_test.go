@@ -16,27 +16,38 @@ func TestActsKnowTheirQuery(t *testing.T) {
 	acts := 0
 	for path, item := range a.huma.OpenAPI().Paths {
 		path = regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "xena")
-		for method, known := range map[string]bool{"POST": item.Post != nil, "PUT": item.Put != nil, "PATCH": item.Patch != nil, "DELETE": item.Delete != nil} {
+		for method, known := range map[string]bool{"POST": item.Post != nil, "PUT": item.Put != nil,
+			"PATCH": item.Patch != nil, "DELETE": item.Delete != nil} {
 			if !known || path == "/v1/presence" {
 				continue
 			}
 			acts++
 			for query, named := range map[string]string{
-				"tenant=shop": "tenant", "app=shop&tenant=shop": "tenant", "App=shop": "App", "app%20=shop": "app ", "limit=1": "limit",
-				"=shop": `\"\"`, "app=shop&app=blog": "app", "app=shop;x=1": "semicolon", "app=sh%2": "%2",
+				"tenant=shop":          "tenant",
+				"app=shop&tenant=shop": "tenant",
+				"App=shop":             "App",
+				"app%20=shop":          "app ",
+				"limit=1":              "limit",
+				"=shop":                `\"\"`,
+				"app=shop&app=blog":    "app",
+				"app=shop;x=1":         "semicolon",
+				"app=sh%2":             "%2",
 			} {
 				w := do(a, newRequest(method, path+"?"+query, ""))
-				if wantError(t, w, http.StatusBadRequest, wire.CodeBadRequest); !strings.Contains(w.Body.String(), named) {
+				if wantError(t, w, http.StatusBadRequest,
+					wire.CodeBadRequest); !strings.Contains(w.Body.String(), named) {
 					t.Errorf("%s %s?%s: %s", method, path, query, w.Body)
 				}
 			}
 		}
 	}
 	for _, r := range []*http.Request{
-		newRequest("DELETE", "/v1/users/xena", `{"messages":"erase"}`), newRequest("POST", "/v1/users/xena/outbox/purge", `{"before":7}`),
+		newRequest("DELETE", "/v1/users/xena", `{"messages":"erase"}`),
+		newRequest("POST", "/v1/users/xena/outbox/purge", `{"before":7}`),
 	} {
 		w := do(a, r)
-		if wantError(t, w, http.StatusBadRequest, wire.CodeBadRequest); !strings.Contains(w.Body.String(), "takes no body") {
+		if wantError(t, w, http.StatusBadRequest, wire.CodeBadRequest); !strings.Contains(w.Body.String(),
+			"takes no body") {
 			t.Errorf("%s: %s", r.URL, w.Body)
 		}
 	}
@@ -54,7 +65,8 @@ func TestActsKnowTheirQuery(t *testing.T) {
 		}
 	}
 	for _, r := range []*http.Request{ // reads stay lenient
-		newRequest("GET", "/v1/users/xena?tenant=shop", ""), newRequest("POST", "/v1/presence?tenant=shop", `{"users":["xena"]}`),
+		newRequest("GET", "/v1/users/xena?tenant=shop", ""),
+		newRequest("POST", "/v1/presence?tenant=shop", `{"users":["xena"]}`),
 	} {
 		if w := do(a, r); w.Code != http.StatusOK {
 			t.Errorf("%s: %d %s", r.URL, w.Code, w.Body)

@@ -10,8 +10,8 @@ import (
 	"github.com/MicahParks/jwkset"
 )
 
-// parseJWKS reads a JWK set, a list of JWKs or a single one. Keys that cannot be used are skipped and said. secrets: symmetric
-// keys are allowed, which they never are in a set fetched from a URL.
+// parseJWKS reads a JWK set, a list of JWKs or a single one. Keys that cannot be used are skipped and said. secrets:
+// symmetric keys are allowed, which they never are in a set fetched from a URL.
 func parseJWKS(text string, secrets bool) (keys []Key, skipped []error, err error) {
 	var set struct {
 		Keys []json.RawMessage `json:"keys"`
@@ -82,8 +82,8 @@ func parseJWK(raw []byte) (Key, error) {
 	return key, nil
 }
 
-// checkPurpose refuses keys that are not for the signatures of tokens. No operations at all are as good as none named: some
-// providers write the empty list into every key.
+// checkPurpose refuses keys that are not for the signatures of tokens. No operations at all are as good as none named:
+// some providers write the empty list into every key.
 func (m *jwk) checkPurpose() error {
 	if m.Use != "" && m.Use != "sig" {
 		return fmt.Errorf("use %q is not for signatures", m.Use)

@@ -17,8 +17,8 @@ import (
 // ParseKeys reads the keys that a setting names: "file:PATH" is a file that holds them, all else the
 // text itself. A text holds keys as PEM, as a JWK or JWK set, or as DER, each of them possibly in base64
 // and with other text around it. What holds no key is an HS256 secret, or several as secret.Split reads
-// them. A text with a public key that cannot be read is refused: taken for a secret, it would let everybody who knows that key sign
-// tokens.
+// them. A text with a public key that cannot be read is refused: taken for a secret, it would let everybody who knows
+// that key sign tokens.
 func ParseKeys(setting string) ([]Key, error) {
 	keys, _, err := ParseSome(setting)
 	return keys, err

@@ -17,8 +17,9 @@ import (
 const derSequence = 0x30
 
 // Marks of public keys in forms that are not read here: OpenSSH, PGP, XML, the text form of openssl.
-var foreignKey = regexp.MustCompile(`(?i)(ssh-(rsa|dss|ed25519)|ecdsa-sha2-[a-z0-9-]+|sk-[a-z0-9-]+@openssh\.com)\s+AAAA|` +
-	`BEGIN [A-Z0-9 ]*(KEY|CERTIFICATE)|<Modulus>|Modulus:|Public-Key: \(`)
+var foreignKey = regexp.MustCompile(
+	`(?i)(ssh-(rsa|dss|ed25519)|ecdsa-sha2-[a-z0-9-]+|sk-[a-z0-9-]+@openssh\.com)\s+AAAA|` +
+		`BEGIN [A-Z0-9 ]*(KEY|CERTIFICATE)|<Modulus>|Modulus:|Public-Key: \(`)
 
 // refusePublic says why a text is not a secret: it holds something that is public.
 func refusePublic(text string) error {

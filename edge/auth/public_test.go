@@ -116,11 +116,12 @@ func TestPublicKeyIsNoSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, text := range map[string]string{
-		"ssh-rsa":             rsaLine,
-		"ssh-rsa, bare":       strings.Fields(rsaLine)[1],
-		"ssh-rsa in base64":   encode(rsaLine),
-		"ssh-ed25519":         sshKey("ssh-ed25519", modulus[1:33]),
-		"ssh-ed25519 in SSH2": "---- BEGIN SSH2 PUBLIC KEY ----\n" + strings.Fields(rsaLine)[1] + "\n---- END SSH2 PUBLIC KEY ----",
+		"ssh-rsa":           rsaLine,
+		"ssh-rsa, bare":     strings.Fields(rsaLine)[1],
+		"ssh-rsa in base64": encode(rsaLine),
+		"ssh-ed25519":       sshKey("ssh-ed25519", modulus[1:33]),
+		"ssh-ed25519 in SSH2": "---- BEGIN SSH2 PUBLIC KEY ----\n" + strings.Fields(rsaLine)[1] +
+			"\n---- END SSH2 PUBLIC KEY ----",
 		"DER in hex":          hex.EncodeToString(block.Bytes),
 		"PEM in hex":          hex.EncodeToString([]byte(public)),
 		"a line of .env":      "JWT_KEY=" + encode(string(block.Bytes)),
@@ -149,8 +150,12 @@ func TestPublicKeyIsNoSecret(t *testing.T) {
 func TestWrappedJWK(t *testing.T) {
 	one := jwkJSON(t, testKeys(t)[2], "e")
 	for name, text := range map[string]string{
-		"comment": "// from the login server\n" + one, "BOM": "\ufeff" + one, "base64": encode(one), "list": "[" + one + "]",
-		"set in base64": encode(`{"keys":[` + one + `]}`), "UTF-16": utf16le(one),
+		"comment":       "// from the login server\n" + one,
+		"BOM":           "\ufeff" + one,
+		"base64":        encode(one),
+		"list":          "[" + one + "]",
+		"set in base64": encode(`{"keys":[` + one + `]}`),
+		"UTF-16":        utf16le(one),
 	} {
 		if got, err := ParseKeys(text); err != nil || len(got) != 1 || got[0].Alg != ES256 || got[0].ID != "e" {
 			t.Errorf("%s: %+v, %v", name, got, err)
@@ -164,7 +169,8 @@ func TestSecretsStaySecrets(t *testing.T) {
 		sum := sha256.Sum256(fmt.Append(nil, i))
 		long := append(sum[:], sum[:]...)
 		for _, secret := range []string{
-			encode(string(sum[:])), hex.EncodeToString(sum[:]), base64.RawURLEncoding.EncodeToString(long), string(sum[:]),
+			encode(string(sum[:])), hex.EncodeToString(sum[:]), base64.RawURLEncoding.EncodeToString(long),
+			string(sum[:]),
 		} {
 			got, err := ParseKeys(secret)
 			if err != nil || len(got) != 1 || string(got[0].verify.([]byte)) != secret {
@@ -172,7 +178,8 @@ func TestSecretsStaySecrets(t *testing.T) {
 			}
 		}
 	}
-	for _, secret := range []string{"correct horse battery staple, for ever and ever", "Mein Schlüssel für alle Tage, sehr geheim"} {
+	for _, secret := range []string{"correct horse battery staple, for ever and ever",
+		"Mein Schlüssel für alle Tage, sehr geheim"} {
 		if got, err := ParseKeys(secret); err != nil || got[0].Alg != HS256 {
 			t.Errorf("%q: %+v, %v", secret, got, err)
 		}
@@ -182,9 +189,12 @@ func TestSecretsStaySecrets(t *testing.T) {
 // A secret is the same whatever stands around it, here and where tokens are signed.
 func TestSecretHoweverWritten(t *testing.T) {
 	spellings := map[string]func(string) string{
-		"plain": func(s string) string { return s }, "mounted": func(s string) string { return s + "\n" },
-		"Windows": func(s string) string { return "\ufeff" + s + "\r\n" }, "quoted": func(s string) string { return `"` + s + `"` },
-		"commented": func(s string) string { return "# from the login server\n" + s + "\n" }, "UTF-16": utf16le,
+		"plain":         func(s string) string { return s },
+		"mounted":       func(s string) string { return s + "\n" },
+		"Windows":       func(s string) string { return "\ufeff" + s + "\r\n" },
+		"quoted":        func(s string) string { return `"` + s + `"` },
+		"commented":     func(s string) string { return "# from the login server\n" + s + "\n" },
+		"UTF-16":        utf16le,
 		"with the next": func(s string) string { return s + "," + strings.Repeat("n", 32) },
 	}
 	path := filepath.Join(t.TempDir(), "key")
@@ -202,7 +212,8 @@ func TestSecretHoweverWritten(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
-			for _, signer := range []string{testSecret, testSecret + "\n", `"` + testSecret + `"`, text, strings.TrimSpace(text)} {
+			for _, signer := range []string{testSecret, testSecret + "\n", `"` + testSecret + `"`, text,
+				strings.TrimSpace(text)} {
 				token, err := Sign(Secret(signer), Claims{User: "ann", Expires: time.Now().Add(time.Hour)})
 				if err != nil {
 					t.Fatal(err)

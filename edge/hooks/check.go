@@ -24,7 +24,8 @@ type Verdict struct {
 const checksAtOnce = 256
 
 // NewChecker makes one that waits for so long. now tells the time that is signed.
-func NewChecker(url string, allowHTTP bool, secrets []string, wait time.Duration, now func() time.Time) (*Checker, error) {
+func NewChecker(url string, allowHTTP bool, secrets []string, wait time.Duration,
+	now func() time.Time) (*Checker, error) {
 	s, err := newSender(url, allowHTTP, secrets, checksAtOnce, wait, now)
 	if err != nil {
 		return nil, err

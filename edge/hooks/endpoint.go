@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// endpoint is what is known of the receiver as a whole. An answer that means it, and not the one request, holds for all: 410 for
-// good, others for a time. When that is over one request goes alone, and the others follow unless it is refused in the same way.
+// endpoint is what is known of the receiver as a whole. An answer that means it, and not the one request, holds for
+// all: 410 for good, others for a time. When that is over one request goes alone, and the others follow unless it is
+// refused in the same way.
 type endpoint struct {
 	mu       sync.Mutex
 	gone     bool
@@ -28,8 +29,8 @@ func (h held) Unwrap() error { return h.error }
 // Without Retry-After it is left alone for firstRest, then for twice as long each time.
 const firstRest = time.Second
 
-// enter lets a request go, or says how another one ended and how long to wait. Of a request that went leave must be told, with the
-// number that it was given.
+// enter lets a request go, or says how another one ended and how long to wait. Of a request that went leave must be
+// told, with the number that it was given.
 func (e *endpoint) enter(ctx context.Context) (refusals int, rest time.Duration, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -58,8 +59,8 @@ func (e *endpoint) enter(ctx context.Context) (refusals int, rest time.Duration,
 	}
 }
 
-// leave takes in how the request with an id ended, and how long the receiver wants to be left alone. most is how many others may
-// fail, for whatever reason, until it is the receiver that fails.
+// leave takes in how the request with an id ended, and how long the receiver wants to be left alone. most is how many
+// others may fail, for whatever reason, until it is the receiver that fails.
 func (e *endpoint) leave(refusals int, id string, err error, retryAfter time.Duration, most int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -27,7 +27,8 @@ func takenOfAll(s *store) (n int) {
 	return n
 }
 
-// After a 410 nothing is sent any more, for whichever shard, and nothing is given up either, until the receiver is to be asked again.
+// After a 410 nothing is sent any more, for whichever shard, and nothing is given up either, until the receiver is to
+// be asked again.
 func TestGone(t *testing.T) {
 	for name, again := range map[string]func(d *Dispatcher) error{
 		"SIGHUP":   func(d *Dispatcher) error { d.Resume(); return nil },
@@ -39,7 +40,8 @@ func TestGone(t *testing.T) {
 			asked := len(r.all().ids)
 			rest(50 * time.Hour)
 			if n := len(r.all().ids); asked > d.cfg.Parallel || n != asked || takenOfAll(s) != 0 || len(s.dead()) != 0 {
-				t.Fatalf("%d requests at once and %d later, %d cursors moved, %d letters", asked, n-asked, takenOfAll(s), len(s.dead()))
+				t.Fatalf("%d requests at once and %d later, %d cursors moved, %d letters",
+					asked, n-asked, takenOfAll(s), len(s.dead()))
 			}
 			r.set(nil)
 			if err := again(d); err != nil {
@@ -53,8 +55,8 @@ func TestGone(t *testing.T) {
 	}
 }
 
-// Who asks for fewer requests, or for a time without any, gets them from all shards together: then one request alone, and the
-// others if that is taken.
+// Who asks for fewer requests, or for a time without any, gets them from all shards together: then one request alone,
+// and the others if that is taken.
 func TestThrottled(t *testing.T) {
 	for _, status := range []int{429, 502, 503, 504} {
 		for _, retryAfter := range []string{"", "300", "date"} {

@@ -69,7 +69,8 @@ func (q *Quota) Admit(conn net.Conn) bool {
 	_ = conn.Close()
 	refused, now, said := q.Refused.Add(1), time.Now().Unix(), q.said.Load()
 	if now-said >= sayEvery && q.said.CompareAndSwap(said, now) {
-		q.log.Warn("connections are refused: the process may open few more files; raise its limit (LimitNOFILE, ulimit -n)",
+		q.log.Warn("connections are refused: the process may open few more files; raise its limit "+
+			"(LimitNOFILE, ulimit -n)",
 			"port", q.Port, "refused", refused, "limit", limit)
 	}
 	return false

@@ -1,7 +1,7 @@
 // Package secret reads secrets as people, editors and orchestrators write them: what stands around one means nothing.
 //
-// The first release took some of that for a part of the secret, and programs that share one with Muster may do so still. Therefore
-// a secret is used as it is written and believed in all its Spellings.
+// The first release took some of that for a part of the secret, and programs that share one with Muster may do so
+// still. Therefore a secret is used as it is written and believed in all its Spellings.
 package secret
 
 import (
@@ -32,11 +32,12 @@ func narrow(text string) string {
 	return strings.ReplaceAll(rest, "\x00", "")
 }
 
-// named is what .env files and shells write before a secret: JWT_KEY=, export MUSTER_API_KEY=. Base64 has = at its end only.
+// named is what .env files and shells write before a secret: JWT_KEY=, export MUSTER_API_KEY=. Base64 has = at its end
+// only.
 var named = regexp.MustCompile(`^(?:export\s+)?[\w-]*(?i:secret|key)[\w-]*=`)
 
-// Clean is a secret without the blanks, ends of lines, invisible characters, quotes and signs of a list around it, and without the name
-// of its variable. Random bytes stay as they are.
+// Clean is a secret without the blanks, ends of lines, invisible characters, quotes and signs of a list around it, and
+// without the name of its variable. Random bytes stay as they are.
 func Clean(text string) string {
 	if text = narrow(text); !utf8.ValidString(text) {
 		return text
@@ -62,12 +63,13 @@ func CleanAll(secrets []string) (list []string) {
 	return list
 }
 
-// listed are the characters of a line in which commas separate secrets. Among others, as in the passwords that programs make, a
-// comma is one of them.
+// listed are the characters of a line in which commas separate secrets. Among others, as in the passwords that programs
+// make, a comma is one of them.
 var listed = regexp.MustCompile(`^[\pL\pM\pN\s+/=_.:,"'-]*$`)
 
-// Lines reads a file of secrets: one a line, or several with commas between them, or a JSON list. A comma between parts that are no secrets by
-// themselves belongs to the secret. Lines that begin with # are comments, unless one without blanks is all there is.
+// Lines reads a file of secrets: one a line, or several with commas between them, or a JSON list. A comma between parts
+// that are no secrets by themselves belongs to the secret. Lines that begin with # are comments, unless one without
+// blanks is all there is.
 func Lines(text string, fits func(part string) bool) (list, comments []string) {
 	text = narrow(text)
 	if json.Unmarshal([]byte(text), &list) == nil {
@@ -91,8 +93,8 @@ func Lines(text string, fits func(part string) bool) (list, comments []string) {
 	return list, comments
 }
 
-// Split reads the secrets of a value that the first release took for one as a whole: so it is one still, and the last of several.
-// None: it holds nothing but comments.
+// Split reads the secrets of a value that the first release took for one as a whole: so it is one still, and the last
+// of several. None: it holds nothing but comments.
 func Split(text string, fits func(part string) bool) []string {
 	if !utf8.ValidString(narrow(text)) { // random bytes
 		return []string{text}
@@ -123,7 +125,8 @@ func items(line string) (list []string) {
 // Spellings are a secret as it is written, clean, and with what others may take for a part of it; each once.
 func Spellings(text string) (list []string) {
 	clean := Clean(text)
-	for _, s := range []string{text, strings.TrimSpace(text), clean, clean + "\n", clean + "\r\n", `"` + clean + `"`, "'" + clean + "'", mark + clean} {
+	for _, s := range []string{text, strings.TrimSpace(text), clean, clean + "\n", clean + "\r\n", `"` + clean + `"`,
+		"'" + clean + "'", mark + clean} {
 		if !slices.Contains(list, s) {
 			list = append(list, s)
 		}
@@ -133,9 +136,11 @@ func Spellings(text string) (list []string) {
 
 var (
 	// unfilled are gaps of templates.
-	unfilled = regexp.MustCompile(`^(\$\{[^}]*\}|\$\(.*\)|\$[A-Z_]+|%[A-Z_]+%|\{\{.*\}\}|<[^>]* [^>]*>|<[A-Za-z_-]+>|\*+)$`)
+	unfilled = regexp.MustCompile(
+		`^(\$\{[^}]*\}|\$\(.*\)|\$[A-Z_]+|%[A-Z_]+%|\{\{.*\}\}|<[^>]* [^>]*>|<[A-Za-z_-]+>|\*+)$`)
 
-	// elsewhere says where a secret is: in a mounted file that is missing, or with a service that something should have asked.
+	// elsewhere says where a secret is: in a mounted file that is missing, or with a service that something should have
+	// asked.
 	elsewhere = regexp.MustCompile(`^(/run/|/var/run/|/etc/|vault:\w+/data/|arn:aws[a-z-]*:|[a-z][a-z0-9+.-]*://)`)
 )
 
@@ -147,7 +152,8 @@ func Check(text string) error {
 	}
 	if path := strings.TrimPrefix(text, "file:"); strings.ContainsAny(path, `/\`) {
 		if _, err := os.Stat(path); err == nil {
-			return errors.New("the name of a file is no secret; write what the file holds, or name it in the setting that ends in -file")
+			return errors.New("the name of a file is no secret; write what the file holds, or name it in the setting " +
+				"that ends in -file")
 		}
 	}
 	switch {

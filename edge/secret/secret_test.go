@@ -26,9 +26,22 @@ func TestSplit(t *testing.T) {
 
 func TestClean(t *testing.T) {
 	for text, want := range map[string]string{
-		" s\r\n": "s", `"s"`: "s", `"s\n"`: "s", `'s'` + "\n": "s", "\ufeff“s”": "s", `["s",`: "s", "it's": "it's", "\xff\x00\n": "\xff\x00\n", "\xff\xfes\x00\n\x00": "s",
-		"s\x00\n\x00": "s", "\u200bs\u2060\u00a0": "s", "s\x00": "s", // UTF-16 without a mark; copied from a web page; from C
-		"JWT_KEY=s": "s", `export MUSTER_API_KEY="s+/="` + "\n": "s+/=", "cluster-secret=s": "s", "aSecretKey==": "aSecretKey==",
+		" s\r\n":                              "s",
+		`"s"`:                                 "s",
+		`"s\n"`:                               "s",
+		`'s'` + "\n":                          "s",
+		"\ufeff“s”":                           "s",
+		`["s",`:                               "s",
+		"it's":                                "it's",
+		"\xff\x00\n":                          "\xff\x00\n",
+		"\xff\xfes\x00\n\x00":                 "s",
+		"s\x00\n\x00":                         "s",
+		"\u200bs\u2060\u00a0":                 "s",
+		"s\x00":                               "s", // UTF-16 without a mark; copied from a web page; from C
+		"JWT_KEY=s":                           "s",
+		`export MUSTER_API_KEY="s+/="` + "\n": "s+/=",
+		"cluster-secret=s":                    "s",
+		"aSecretKey==":                        "aSecretKey==",
 	} {
 		if got := Clean(text); got != want {
 			t.Errorf("%q: %q, want %q", text, got, want)
@@ -39,9 +52,17 @@ func TestClean(t *testing.T) {
 // What says where a secret is, or has not been filled in, can be guessed.
 func TestCheck(t *testing.T) {
 	for text, good := range map[string]bool{
-		"/run/secrets/muster_key": false, "op://vault/muster/key": false, "vault:secret/data/muster#key": false,
-		"arn:aws:secretsmanager:eu-west-1:1234:secret:muster": false, "$MUSTER_KEY": false, "%MUSTER_KEY%": false, "<your-secret>": false,
-		"/rUn/secrets+of=": true, "$MUsTER_KEY": true, "vault:k/dAtA": true, "<a+b/c>": true,
+		"/run/secrets/muster_key":                             false,
+		"op://vault/muster/key":                               false,
+		"vault:secret/data/muster#key":                        false,
+		"arn:aws:secretsmanager:eu-west-1:1234:secret:muster": false,
+		"$MUSTER_KEY":                                         false,
+		"%MUSTER_KEY%":                                        false,
+		"<your-secret>":                                       false,
+		"/rUn/secrets+of=":                                    true,
+		"$MUsTER_KEY":                                         true,
+		"vault:k/dAtA":                                        true,
+		"<a+b/c>":                                             true,
 	} {
 		if err := Check(text); (err == nil) != good {
 			t.Errorf("%q: %v", text, err)

@@ -13,19 +13,20 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// Each user has a channel of Centrifugo, to which those subscribe who watch the user. A status is published to it by its
-// user, over the socket that is there anyway: a call of the HTTP API for each would cost the server more.
+// Each user has a channel of Centrifugo, to which those subscribe who watch the user. A status is published to it by
+// its user, over the socket that is there anyway: a call of the HTTP API for each would cost the server more.
 
-// peerConfig takes a port and the key of the tokens. History, recovery and lists of who is there are off, as nobody here asks
-// for them; write buffers are pooled, which saves 4 KB a connection; limits are raised as ours are. Watchers are told who
-// comes and goes, but do not come and go themselves.
+// peerConfig takes a port and the key of the tokens. History, recovery and lists of who is there are off, as nobody
+// here asks for them; write buffers are pooled, which saves 4 KB a connection; limits are raised as ours are. Watchers
+// are told who comes and goes, but do not come and go themselves.
 const peerConfig = `{
 	"http_server": {"address": "127.0.0.1", "port": %d},
 	"client": {"token": {"hmac_secret_key": %q}, "channel_limit": 1000000},
 	"channel": {"without_namespace": {
 		"allow_subscribe_for_client": true, "allow_publish_for_client": true, "force_push_join_leave": true
 	}, "namespaces": [{"name": "room",
-		"allow_subscribe_for_client": true, "allow_publish_for_client": true, "history_size": 1000, "history_ttl": "300s", "force_recovery": true
+		"allow_subscribe_for_client": true, "allow_publish_for_client": true,
+		"history_size": 1000, "history_ttl": "300s", "force_recovery": true
 	}]},
 	"websocket": {"use_write_buffer_pool": true, "message_size_limit": 1048576},
 	"prometheus": {"enabled": true},

@@ -13,7 +13,8 @@ import (
 	"github.com/coder/websocket"
 )
 
-// fakePeer answers as Centrifugo 6 does, for one client at a time: what it publishes comes back through its own channel.
+// fakePeer answers as Centrifugo 6 does, for one client at a time: what it publishes comes back through its own
+// channel.
 func fakePeer(t *testing.T) *target {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {

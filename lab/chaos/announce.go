@@ -104,7 +104,8 @@ func (a *announcing) tell(ctx context.Context, l *load, front place, users []str
 	}
 	begin := time.Now()
 	if l.call(ctx, front, announceTime, http.MethodPost, "/v1/publish",
-		fmt.Sprintf(`{"users":["%s"],"client_id":%q,"body":%q}`, strings.Join(users, `","`), a.id, a.body), &said) != nil {
+		fmt.Sprintf(`{"users":["%s"],"client_id":%q,"body":%q}`, strings.Join(users, `","`), a.id, a.body),
+		&said) != nil {
 		return users
 	}
 	took, busy, missing := time.Since(begin), 0, 0

@@ -8,8 +8,8 @@ import (
 
 // Who belongs to rooms that last, and what that means for what they are told.
 
-// begins says that somebody is about to become a member, or to be none any more, and returns what it was. Whether it is one is not known
-// until ends.
+// begins says that somebody is about to become a member, or to be none any more, and returns what it was. Whether it is
+// one is not known until ends.
 func (l *ledger) begins(room, user string) (in bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -34,7 +34,8 @@ func (l *ledger) turn(room, user string) int {
 	return l.room(room).of(user).turn
 }
 
-// answered takes whether somebody could read a room, who had asked at that turn. While its membership changes both are right.
+// answered takes whether somebody could read a room, who had asked at that turn. While its membership changes both are
+// right.
 func (l *ledger) answered(room, user string, turn int, what string, read bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -47,7 +48,8 @@ func (l *ledger) answered(room, user string, turn int, what string, read bool) {
 	}
 }
 
-// listed takes who a room says its members are, in the end: those that its log leaves, and those that were acknowledged.
+// listed takes who a room says its members are, in the end: those that its log leaves, and those that were
+// acknowledged.
 func (l *ledger) listed(room string, users []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

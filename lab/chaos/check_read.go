@@ -7,7 +7,8 @@ import (
 
 // How far members have read, and what that leaves.
 
-// position is a read position: one that a member has said, from then until it was acknowledged, or one that it was shown.
+// position is a read position: one that a member has said, from then until it was acknowledged, or one that it was
+// shown.
 type position struct {
 	offset   uint64
 	from, to time.Duration
@@ -41,7 +42,8 @@ func (l *ledger) positions() verdict {
 			for _, s := range t.shown {
 				for _, m := range t.marks {
 					if m.to <= s.from && s.offset < m.offset {
-						v.fail("%s had read %d of %s at %v, and only %d at %v", user, m.offset, id, m.to, s.offset, s.from)
+						v.fail("%s had read %d of %s at %v, and only %d at %v",
+							user, m.offset, id, m.to, s.offset, s.from)
 						break
 					}
 				}

@@ -57,8 +57,8 @@ func (c *campaign) snapshot(ctx context.Context, n *node) (dir string, err error
 	return dir, c.whole(ctx, c.opt.Settle)
 }
 
-// olderDisk puts an older copy under the first node, when the second was down for a while and the others have failed. If these two
-// served, they would have forgotten what was acknowledged meanwhile.
+// olderDisk puts an older copy under the first node, when the second was down for a while and the others have failed.
+// If these two served, they would have forgotten what was acknowledged meanwhile.
 func (c *campaign) olderDisk(ctx context.Context, nodes []*node, hold time.Duration) error {
 	first, second := nodes[0], nodes[1]
 	older, err := c.snapshot(ctx, first)

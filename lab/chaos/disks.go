@@ -15,8 +15,8 @@ const slowSync = "400ms"
 // syncFile tells a server by how much longer a sync is to take.
 func (c *campaign) syncFile(name string) string { return filepath.Join(c.dir, name+".sync") }
 
-// slowDisks has the disks of cores be slow: of all, as shared storage is on a bad day, or of one, which is to lead nothing
-// then.
+// slowDisks has the disks of cores be slow: of all, as shared storage is on a bad day, or of one, which is to lead
+// nothing then.
 func (c *campaign) slowDisks(ctx context.Context, i injection) error {
 	c.atRest(ctx)
 	before := c.failovers(ctx, nil)

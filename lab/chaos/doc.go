@@ -15,11 +15,11 @@
 //	run.go, options.go, campaign.go                     a call, its scenarios, and one of them from start to end
 //	plan.go, inject.go                                  which faults come when; each of them done and healed
 //	network.go, topology.go, process.go, slow.go        namespaces, ports, servers, bad lines
-//	birth.go, announce.go, absent.go, copies.go         faults that are a story: births, many messages, who stays away, copied disks
+//	birth.go, announce.go, absent.go, copies.go         births, many messages, who stays away, copied disks
 //	disks.go, strangers.go, unread.go                   slow disks, silent connections, a log that nobody reads
 //	load.go, people.go, rooms.go, outbox.go, status.go  what uses the cluster
 //	talk.go                                             people who read and write in rooms that last
-//	writers.go, balancer.go, observe.go                 sends from a process of their own; clients' way in; bare sockets
+//	writers.go, balancer.go, observe.go                 the process that sends; clients' way in; bare sockets
 //	history.go, judgement.go                            what is recorded, and handed to the files check_*
 //	promise.go, exact.go, waits.go, measure.go          times, and what servers use
 //	report.go, page.go                                  what is written in the end

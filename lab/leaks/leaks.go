@@ -10,7 +10,8 @@ import (
 	"go.uber.org/goleak"
 )
 
-// VerifyTestMain is goleak's, but waits for memberlist, whose goroutines end some seconds after its Shutdown, with their timeouts.
+// VerifyTestMain is goleak's, but waits for memberlist, whose goroutines end some seconds after its Shutdown, with
+// their timeouts.
 func VerifyTestMain(m *testing.M) {
 	code := m.Run()
 	if code == 0 {

@@ -12,7 +12,9 @@ import (
 // Sums adds the values of each name over its labels.
 func Sums(r io.Reader) (map[string]float64, error) {
 	sums := map[string]float64{}
-	text := expfmt.SampleDecoder{Dec: expfmt.NewDecoder(r, expfmt.NewFormat(expfmt.TypeTextPlain)), Opts: &expfmt.DecodeOptions{}}
+	text := expfmt.SampleDecoder{
+		Dec: expfmt.NewDecoder(r, expfmt.NewFormat(expfmt.TypeTextPlain)), Opts: &expfmt.DecodeOptions{},
+	}
 	for {
 		var samples model.Vector
 		if err := text.Decode(&samples); errors.Is(err, io.EOF) {

@@ -20,7 +20,9 @@ seconds_bucket{le="+Inf"} 4
 seconds_sum 0.5
 seconds_count 4
 `))
-	want := map[string]float64{"requests_total": 3, "up": 1.5e9, "untyped": 7, "seconds_bucket": 7, "seconds_sum": 0.5, "seconds_count": 4}
+	want := map[string]float64{
+		"requests_total": 3, "up": 1.5e9, "untyped": 7, "seconds_bucket": 7, "seconds_sum": 0.5, "seconds_count": 4,
+	}
 	if err != nil || !maps.Equal(got, want) {
 		t.Errorf("%v, %v; want %v", got, err, want)
 	}

@@ -11,9 +11,9 @@ import (
 	"muster/persistence"
 )
 
-// An older copy of a data directory must not vote: what only it and a lost node had acknowledged would be gone without a word. Nor must
-// two copies at once. So cores keep marks of each other's disks. Pongs tell how far a disk is synced, and each handshake tells the other
-// end its mark, and whether the process lives that the mark is of.
+// An older copy of a data directory must not vote: what only it and a lost node had acknowledged would be gone without
+// a word. Nor must two copies at once. So cores keep marks of each other's disks. Pongs tell how far a disk is synced,
+// and each handshake tells the other end its mark, and whether the process lives that the mark is of.
 
 const (
 	markMethod = "mark" // asks for nothing: the handshake has it
@@ -23,7 +23,8 @@ const (
 	markAgain  = 100 * time.Millisecond // between two calls of one core
 )
 
-// askForMarks asks the other cores that it reaches for their marks of this node's disk, and whoever is where this node was.
+// askForMarks asks the other cores that it reaches for their marks of this node's disk, and whoever is where this node
+// was.
 func (n *Node) askForMarks() error {
 	if n.cfg.Store == nil {
 		return nil

@@ -14,9 +14,9 @@ func (n *Node) foreign(m gossip.Member) {
 	}
 }
 
-// checkRestored keeps a directory that was restored from a backup from beginning a second cluster beside one that runs: the one that the
-// backup is from, or one that another node began with the same backup. One that has served is left alone: an old node that comes
-// back must not stop it.
+// checkRestored keeps a directory that was restored from a backup from beginning a second cluster beside one that runs:
+// the one that the backup is from, or one that another node began with the same backup. One that has served is left
+// alone: an old node that comes back must not stop it.
 func (n *Node) checkRestored() error {
 	if n.cfg.Store == nil {
 		return nil
@@ -31,6 +31,8 @@ func (n *Node) checkRestored() error {
 	if m == nil {
 		return nil
 	}
-	return fmt.Errorf("the data directory was restored from a backup of cluster %s and would begin a second cluster beside that of node %s at %s (cluster %s): "+
-		"empty the directory and start again, and this node joins that one; or end that one first", id.Origin, m.Name, m.Gossip, m.Cluster)
+	return fmt.Errorf("the data directory was restored from a backup of cluster %s and would begin a second cluster "+
+		"beside that of node %s at %s (cluster %s): "+
+		"empty the directory and start again, and this node joins that one; or end that one first", id.Origin, m.Name,
+		m.Gossip, m.Cluster)
 }

@@ -46,8 +46,8 @@ func (c *Config) prove(was *proofs) (p proofs, err error) {
 	return p, err
 }
 
-// spelled are the secrets in the spellings by which other nodes may know them; the first is the first as it is written, which is all
-// that a node of the first release knows.
+// spelled are the secrets in the spellings by which other nodes may know them; the first is the first as it is written,
+// which is all that a node of the first release knows.
 func spelled(secrets []string) (all []string) {
 	for _, s := range secrets {
 		for _, spelling := range secret.Spellings(s) {
@@ -87,7 +87,8 @@ func (n *Node) followSecrets() {
 			n.log.Error("the cluster's new secrets are not taken up, the last ones stay", "error", err)
 		case changed:
 			refused = ""
-			n.log.Info("the cluster's new secrets are taken up", "uses", n.proofs.streams.String(), "accepts", n.proofs.accepts())
+			n.log.Info("the cluster's new secrets are taken up", "uses", n.proofs.streams.String(),
+				"accepts", n.proofs.accepts())
 		}
 	}
 }

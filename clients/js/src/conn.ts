@@ -52,7 +52,8 @@ export const UNREADABLE = [1007, 1009, 4001, 4002];
 export const TOO_FAST = 4008;
 const BAD_REQUEST = 107;
 const RATE_LIMITED = 111;
-const WISHES: Method[] = ["watch", "room.enter", "room.leave", "history"]; // there may be many, and they do not hold up what the user does
+// there may be many, and they do not hold up what the user does
+const WISHES: Method[] = ["watch", "room.enter", "room.leave", "history"];
 const PING_MS = 1_000; // how late a ping may be
 const ALIVE_MS = 2_000; // for any answer, once the server is doubted
 
@@ -83,7 +84,8 @@ export class Conn {
   #doubted = false;
   asked = new Set<string>(); // users the server was asked to watch
   unasked = new Set<string>(); // those it is to forget
-  entered = new Map<string, wire.RoomEnter | undefined>(); // rooms the server was asked to let us in: the params of room.enter, by id
+  // rooms the server was asked to let us in: the params of room.enter, by id
+  entered = new Map<string, wire.RoomEnter | undefined>();
   inactive = false;
   inputAt = 0; // the last input that the server was told on connect
   followed = false; // a newer socket of this client has asked for the session
@@ -100,7 +102,8 @@ export class Conn {
     };
     ws.onmessage = (e: MessageEvent) => this.#frame(e.data);
     ws.onclose = (e: CloseEvent) => this.end(e.code, e.reason);
-    ws.onerror = () => {}; // a close follows. Never unset: an error that nobody takes ends a program with the package ws
+    // a close follows. Never unset: an error that nobody takes ends a program with the package ws
+    ws.onerror = () => {};
     this.#hear();
   }
 
@@ -131,7 +134,8 @@ export class Conn {
     if (this.#doubted) return;
     this.#doubted = true;
     const silent = () => this.end(4012, "the server is silent");
-    const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard); // little or none after sleep, or with a late timer
+    // little or none after sleep, or with a late timer
+    const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard);
     if (left <= 0) return silent();
     this.#wait(Math.min(left, ALIVE_MS), silent);
     if (this.#pings) this.call("ping", {}).catch(() => {});
@@ -218,7 +222,9 @@ export class Conn {
     } catch (error) {
       if (code !== 1001) throw error;
     }
-    const [name, message] = unreadable ? ["UNREADABLE", unreadable] : ["DISCONNECTED", "the connection was lost before the answer"];
+    const [name, message] = unreadable
+      ? ["UNREADABLE", unreadable]
+      : ["DISCONNECTED", "the connection was lost before the answer"];
     const gone = new MusterError({ name, message, retryable: true });
     for (const id of [...this.#calls.keys()]) this.#settle(id, (c) => c.reject(gone));
   }
@@ -237,7 +243,12 @@ export class Conn {
       try {
         this.#message(m);
       } catch (error) {
-        this.#on.stray(new MusterError({ name: "BAD_MESSAGE", message: `the server said what makes no sense: ${(error as Error).message}` }));
+        this.#on.stray(
+          new MusterError({
+            name: "BAD_MESSAGE",
+            message: `the server said what makes no sense: ${(error as Error).message}`,
+          }),
+        );
       }
     }
     this.#pace.go(); // in hidden tabs timers are late

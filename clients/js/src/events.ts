@@ -24,8 +24,8 @@ export interface MusterEvents {
   /** A room that was entered changed; with error, it could not be entered and is no longer wanted. */
   room: RoomEvent;
   /**
-   * An entry of the log of a room that was entered, or with the option `conversations` of any that the user belongs to: each comes once
-   * and in order, also what was missed.
+   * An entry of the log of a room that was entered, or with the option `conversations` of any that the user belongs to:
+   * each comes once and in order, also what was missed.
    */
   message: wire.RoomMessage;
   /** What a room shows: see {@link Room#messages}. */
@@ -58,9 +58,17 @@ interface ListenOptions {
 
 /** An EventTarget whose listeners know what comes with each event. */
 export interface Target<M> extends EventTarget {
-  addEventListener<K extends keyof M>(type: K, listener: Handler<MusterEvent<M[K]>>, options?: boolean | ListenOptions): void;
+  addEventListener<K extends keyof M>(
+    type: K,
+    listener: Handler<MusterEvent<M[K]>>,
+    options?: boolean | ListenOptions,
+  ): void;
   addEventListener(type: string, listener: Handler<Event>, options?: boolean | ListenOptions): void;
-  removeEventListener<K extends keyof M>(type: K, listener: Handler<MusterEvent<M[K]>>, options?: boolean | { capture?: boolean }): void;
+  removeEventListener<K extends keyof M>(
+    type: K,
+    listener: Handler<MusterEvent<M[K]>>,
+    options?: boolean | { capture?: boolean },
+  ): void;
   removeEventListener(type: string, listener: Handler<Event>, options?: boolean | { capture?: boolean }): void;
 }
 export const Target = EventTarget as new <M>() => Target<M>;

@@ -33,11 +33,17 @@ export const size = (text: string): number => new TextEncoder().encode(text).len
 const nested = (value: unknown): number =>
   value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;
 
-/** @internal Why a command cannot be sent at all: the server would close the socket for it, and again for each repetition. */
+/**
+ * @internal Why a command cannot be sent at all: the server would close the socket for it, and again for each
+ * repetition.
+ */
 export function fault(text: string, what: string): MusterError | undefined {
-  if (text.length * 3 > FRAME && size(text) > FRAME) return new MusterError({ code: 125, name: "TOO_LARGE", message: `${what}: more than 64 KiB` });
+  if (text.length * 3 > FRAME && size(text) > FRAME)
+    return new MusterError({ code: 125, name: "TOO_LARGE", message: `${what}: more than 64 KiB` });
   const deep = text.split(/[[{]/, DEPTH + 2).length > DEPTH + 1 && nested(JSON.parse(text)) > DEPTH;
-  return deep ? new MusterError({ code: 107, name: "BAD_REQUEST", message: `${what}: nested deeper than ${DEPTH}` }) : undefined;
+  return deep
+    ? new MusterError({ code: 107, name: "BAD_REQUEST", message: `${what}: nested deeper than ${DEPTH}` })
+    : undefined;
 }
 
 /** Orders two versions [term, version]; a missing one is older than any. */

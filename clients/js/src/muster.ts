@@ -84,7 +84,11 @@ export class Muster extends Target<MusterEvents> {
     this.#options = { deviceClass: "web", client: "muster.js", trackActivity: true, ...options };
     this.#view.follows = !!options.contacts;
     const { storage, storagePrefix = "muster." } = options;
-    const store = new SafeStore(() => storage ?? globalThis.sessionStorage, storagePrefix, (error) => this.#error(error));
+    const store = new SafeStore(
+      () => storage ?? globalThis.sessionStorage,
+      storagePrefix,
+      (error) => this.#error(error),
+    );
     this.#tab = new Tab(store);
     this.#session = this.#newSession();
     this.#sending = new Sending(this.#session, store, {
@@ -151,7 +155,10 @@ export class Muster extends Target<MusterEvents> {
     return up;
   }
 
-  /** Signs out: others see this device leave at once. With forget, nothing waits for it any more: see {@link Muster#forgetDevice}. */
+  /**
+   * Signs out: others see this device leave at once. With forget, nothing waits for it any more: see {@link
+   * Muster#forgetDevice}.
+   */
   bye({ forget = false } = {}): void {
     this.#ack();
     this.#conversations.end();
@@ -212,7 +219,9 @@ export class Muster extends Target<MusterEvents> {
     this.#input();
     const reply = await this.call("status", status);
     if (status.state === "invisible") return reply; // which leaves the status as it is
-    if (status.ttl_ms) this.#claims.hold({ ...status, id: "manual", source: "manual", state: status.state || "online" }); // a claim has to name one
+    // a claim has to name one
+    if (status.ttl_ms)
+      this.#claims.hold({ ...status, id: "manual", source: "manual", state: status.state || "online" });
     else this.#claims.drop("manual");
     return reply;
   }
@@ -293,10 +302,10 @@ export class Muster extends Target<MusterEvents> {
   }
 
   /**
-   * Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good. Until then the same id
-   * is sent again and again, on new sockets too, so that it is stored once whatever fails. Rejects when the server refuses
-   * for a reason that waiting cannot mend, with OUTBOX_FULL, when the client is closed or the signal aborts; the error's
-   * `clientId` then is that of a message that may have been stored.
+   * Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good.
+   * Until then the same id is sent again and again, on new sockets too, so that it is stored once whatever fails.
+   * Rejects when the server refuses for a reason that waiting cannot mend, with OUTBOX_FULL, when the client is closed
+   * or the signal aborts; the error's `clientId` then is that of a message that may have been stored.
    */
   publish(user: string, body: unknown, { client_id, signal, ...how }: PublishOptions = {}): Promise<wire.PublishReply> {
     if (how.class !== "presence") this.#input();
@@ -312,9 +321,9 @@ export class Muster extends Target<MusterEvents> {
     return once(this.#session, method, params, {});
   }
   /**
-   * Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have for
-   * themselves. The room shows it at once. It goes out in order and is stored once, also if the connection is lost or, with storage, the page
-   * is loaded anew. Resolves when it is stored, rejects when it is refused.
+   * Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have
+   * for themselves. The room shows it at once. It goes out in order and is stored once, also if the connection is lost
+   * or, with storage, the page is loaded anew. Resolves when it is stored, rejects when it is refused.
    */
   send(to: string | { user: string }, body: unknown, { client_id, ...how }: SendOptions = {}): Promise<wire.SendReply> {
     this.#input();
@@ -326,7 +335,11 @@ export class Muster extends Target<MusterEvents> {
     this.#sending.cancel(message);
   }
   /** Gives a message of this user another body. */
-  edit({ room, offset = 0 }: Pick<Message, "room" | "offset">, body: unknown, how: Pick<wire.Edit, "preview"> = {}): Promise<wire.SendReply> {
+  edit(
+    { room, offset = 0 }: Pick<Message, "room" | "offset">,
+    body: unknown,
+    how: Pick<wire.Edit, "preview"> = {},
+  ): Promise<wire.SendReply> {
     return once(this.#session, "edit", { room, offset, body, ...how }, {});
   }
   /** Takes back what a message says. Its author can, and who moderates the room. */
@@ -352,39 +365,52 @@ export class Muster extends Target<MusterEvents> {
   ticks(room: string): Ticks | undefined {
     return this.#receipts.get(room);
   }
-  /** Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection. */
+  /**
+   * Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection.
+   */
   cast(to: string | { user: string }, body: unknown, how: Pick<wire.Cast, "key" | "to"> = {}): void {
     const refused = (error: MusterError) => error.retryable || this.#error(error);
     this.#session.conn?.call("cast", { ...place(to), body, ...how }).catch(refused);
   }
-  /** Has a room that was entered show a page more of what was said before. Resolves with whether there is more still. */
+  /**
+   * Has a room that was entered show a page more of what was said before. Resolves with whether there is more still.
+   */
   older(room: string): Promise<boolean> {
     return this.#wishes.older(room, (how) => this.history(room, how));
   }
-  /** Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room that was entered comes by itself. */
+  /**
+   * Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room
+   * that was entered comes by itself.
+   */
   history(of: string | { user: string }, how: Omit<wire.History, "room" | "user"> = {}): Promise<wire.HistoryReply> {
     return this.call("history", { ...place(of), ...how });
   }
 
   /**
-   * The rooms that last and that the user belongs to, where something was said last first; needs the option `conversations`. Each change
-   * makes another list, and those of its objects that have not changed stay.
+   * The rooms that last and that the user belongs to, where something was said last first; needs the option
+   * `conversations`. Each change makes another list, and those of its objects that have not changed stay.
    */
   get conversations(): readonly Conversation[] {
     return this.#conversations.list;
   }
   /**
-   * The user has read a room, up to an offset or all there is: on all devices, and whatever becomes of the connection. Call it for each message
-   * that is shown: one frame a second is sent. It ends a mark.
+   * The user has read a room, up to an offset or all there is: on all devices, and whatever becomes of the connection.
+   * Call it for each message that is shown: one frame a second is sent. It ends a mark.
    */
   read(room: string, offset = this.room(room)?.position?.offset): void {
     this.#conversations.read(room, offset);
   }
-  /** The user does not want to be disturbed by a room until a time, in Unix ms; 0 ends that. Like `hide` and `mark` it holds for all devices. */
+  /**
+   * The user does not want to be disturbed by a room until a time, in Unix ms; 0 ends that. Like `hide` and `mark` it
+   * holds for all devices.
+   */
   mute(room: string, until = FOREVER_MS): Promise<wire.Empty> {
     return this.call("conversation", { room, muted_until: until });
   }
-  /** The user does not want to see a conversation in the list, or does again: the list has it all the same, with `hidden`. */
+  /**
+   * The user does not want to see a conversation in the list, or does again: the list has it all the same, with
+   * `hidden`.
+   */
   hide(room: string, on = true): Promise<wire.Empty> {
     return this.call("conversation", { room, hidden: on });
   }
@@ -394,18 +420,24 @@ export class Muster extends Target<MusterEvents> {
   }
 
   /**
-   * One step of the handshake with a user: `subscribe` asks to see the user, `approve` lets the user see us (before being
-   * asked: in advance), `deny` refuses or ends that, `unsubscribe` sees the user no longer, `remove` does both and forgets.
-   * Resolves with how the two stand then.
+   * One step of the handshake with a user: `subscribe` asks to see the user, `approve` lets the user see us (before
+   * being asked: in advance), `deny` refuses or ends that, `unsubscribe` sees the user no longer, `remove` does both
+   * and forgets. Resolves with how the two stand then.
    */
   async contact(user: string, action: wire.Contact["action"]): Promise<wire.ContactRow> {
     return (await this.call("contact", { user, action })).contact ?? { user };
   }
-  /** Lists all relations by id, also requests and blocks. `contact` events tell what changes while connected: list again after each connect. */
+  /**
+   * Lists all relations by id, also requests and blocks. `contact` events tell what changes while connected: list again
+   * after each connect.
+   */
   contacts(): Promise<wire.ContactRow[]> {
     return listContacts(this);
   }
-  /** Hides users and us from each other, above all rules; they cannot tell. At a limit those who fit are blocked: the error names the others. */
+  /**
+   * Hides users and us from each other, above all rules; they cannot tell. At a limit those who fit are blocked: the
+   * error names the others.
+   */
   block(...users: (string | string[])[]): Promise<void> {
     return setBlocks(this, "add", users);
   }
@@ -419,7 +451,10 @@ export class Muster extends Target<MusterEvents> {
   endNotifyWhen(user: string): Promise<wire.Empty> {
     return this.call("notify_when", { user, end: true });
   }
-  /** Says how a push service (fcm, apns, webpush or the application's own) reaches this device; with "" it does not any more. */
+  /**
+   * Says how a push service (fcm, apns, webpush or the application's own) reaches this device; with "" it does not any
+   * more.
+   */
   registerPush(provider: string, token: string): Promise<wire.Empty> {
     return this.call("device", { provider, token });
   }
@@ -438,7 +473,9 @@ export class Muster extends Target<MusterEvents> {
     return this.latencyMs;
   }
 
-  /** Sends any command once connected (at most 10 s later) and resolves with its reply, or rejects with a MusterError. */
+  /**
+   * Sends any command once connected (at most 10 s later) and resolves with its reply, or rejects with a MusterError.
+   */
   call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {
     return this.#session.call(method, params, onPart);
   }
@@ -521,7 +558,12 @@ export class Muster extends Target<MusterEvents> {
       if (this.user) this.#conversations.clear();
     }
     if (!reply.resumed) this.#claims.lose();
-    Object.assign(this, { user: reply.user, node: reply.node ?? "", resumed: !!reply.resumed, sessionId: reply.session_id });
+    Object.assign(this, {
+      user: reply.user,
+      node: reply.node ?? "",
+      resumed: !!reply.resumed,
+      sessionId: reply.session_id,
+    });
     this.#tab.set("session", reply.session_id);
     this.#activeAt = conn.inputAt;
     this.#session.say({ state: "connected" });

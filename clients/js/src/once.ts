@@ -14,8 +14,9 @@ export type RoomMethod = "room.join" | "room.quit" | "room.add" | "room.remove" 
 const WITHOUT_ID: Stored[] = ["delete", "append"];
 
 /**
- * @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one id, on new sockets
- * too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is closed or the signal aborts.
+ * @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one
+ * id, on new sockets too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is
+ * closed or the signal aborts.
  */
 export async function once<M extends Stored>(
   session: Session,
@@ -30,7 +31,10 @@ export async function once<M extends Stored>(
       while (!session.conn) await session.up();
       signal?.throwIfAborted();
       id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
-      return await abortable(session.conn.call(method, (WITHOUT_ID.includes(method) ? params : { ...params, client_id: id }) as Params<M>), signal);
+      return await abortable(
+        session.conn.call(method, (WITHOUT_ID.includes(method) ? params : { ...params, client_id: id }) as Params<M>),
+        signal,
+      );
     } catch (thrown) {
       const error = asError(thrown);
       if (error.name === "UNREADABLE") unreadable++; // perhaps for another one that was on the way

@@ -8,7 +8,8 @@ import type * as wire from "./wire.js";
 export interface MusterOptions {
   /**
    * The JWT, or what fetches one; a function is asked again when it expires, after {@link Muster#close}
-   * or {@link Muster#bye}, when it has not answered for 10 s, and more and more slowly when the server refuses what it gave.
+   * or {@link Muster#bye}, when it has not answered for 10 s, and more and more slowly when the server refuses what it
+   * gave.
    */
   token: TokenSource;
   /** Default: /v1/ws of the page's own host. */
@@ -24,13 +25,17 @@ export interface MusterOptions {
   /** false: the application calls {@link Muster#activity} itself. */
   trackActivity?: boolean;
   /**
-   * Reads the user's outbox: entries wait for this device until it says {@link Muster#forgetDevice} or is away for 30 days.
-   * The position is kept beside the device's id unless another store is given, so a new tab starts with the oldest entries kept.
+   * Reads the user's outbox: entries wait for this device until it says {@link Muster#forgetDevice} or is away for 30
+   * days. The position is kept beside the device's id unless another store is given, so a new tab starts with the
+   * oldest entries kept.
    */
   outbox?: { handle: (delivery: Delivery) => unknown; position?: PositionStore };
   /** Watches all contacts whom the user may see, and whoever becomes one, as long as it is one. */
   contacts?: boolean;
-  /** Keeps {@link Muster#conversations}, the list of the rooms that last and that the user belongs to, and tells what is said there. */
+  /**
+   * Keeps {@link Muster#conversations}, the list of the rooms that last and that the user belongs to, and tells what is
+   * said there.
+   */
   conversations?: boolean;
   /** Default: sessionStorage. What it does not take is kept in memory, and the event `error` says so once. */
   storage?: Store;

@@ -52,8 +52,8 @@ export function positionIn(storage: Store | undefined, key: string) {
 
 /**
  * The user's outbox as this device reads it. The server gives an entry at least once, the handler gets it once:
- * what has been given is dropped by its offset. An entry is processed when the handler's promise resolves; if it rejects,
- * it gets the same entry again, with back-off.
+ * what has been given is dropped by its offset. An entry is processed when the handler's promise resolves; if it
+ * rejects, it gets the same entry again, with back-off.
  */
 export class Outbox {
   #handle: (delivery: Delivery) => unknown;
@@ -78,7 +78,11 @@ export class Outbox {
   #stopped = true;
 
   /** @param on ack: it is time to send {@link Outbox#owed} */
-  constructor(handle: (delivery: Delivery) => unknown, store: PositionStore, on: { ack(): void; error(e: unknown): void }) {
+  constructor(
+    handle: (delivery: Delivery) => unknown,
+    store: PositionStore,
+    on: { ack(): void; error(e: unknown): void },
+  ) {
     this.#handle = handle;
     this.#store = store;
     this.#on = on;
@@ -122,7 +126,11 @@ export class Outbox {
   declare(): wire.OutboxPosition {
     this.#named = this.#strange ? 0 : this.#done;
     if (this.#strange) return {}; // what was given already is dropped
-    return this.#done ? { epoch: this.#given.epoch, offset: this.#done } : this.#given.epoch ? { epoch: this.#given.epoch } : {};
+    return this.#done
+      ? { epoch: this.#given.epoch, offset: this.#done }
+      : this.#given.epoch
+        ? { epoch: this.#given.epoch }
+        : {};
   }
   /** Whether the server has said anything of the outbox on a connection. */
   hears(conn: unknown): boolean {
@@ -204,7 +212,10 @@ export class Outbox {
       this.#running = false;
     }
   }
-  /** A position that cannot be saved is no reason to give an entry again: it stays in memory, and the next one may be saved. */
+  /**
+   * A position that cannot be saved is no reason to give an entry again: it stays in memory, and the next one may be
+   * saved.
+   */
   async #save(position: Position): Promise<void> {
     try {
       await this.#store.save(position);

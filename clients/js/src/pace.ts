@@ -1,4 +1,6 @@
-/** @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise. */
+/**
+ * @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise.
+ */
 export class Pace {
   #each = 55; // ms
   #burst = 40; // the rest is for what cannot wait
@@ -10,7 +12,9 @@ export class Pace {
   #turn = false;
   #timer?: ReturnType<typeof setTimeout>;
 
-  /** Runs `send` now or later, in order; it tells whether it has sent anything. One of many does not hold up the others. */
+  /**
+   * Runs `send` now or later, in order; it tells whether it has sent anything. One of many does not hold up the others.
+   */
   run(send: () => boolean, many: boolean): void {
     (many ? this.#many : this.#queue).push(send);
     this.go();

@@ -39,7 +39,9 @@ export interface Owner {
   lost(): void;
   /** A connect failed. Perhaps the session has begun anew, and only the answer that says so is lost. */
   doubt(error: MusterError): void;
-  /** Another client has this session. Returns whether to go on with a new one at once, or when the page is looked at. */
+  /**
+   * Another client has this session. Returns whether to go on with a new one at once, or when the page is looked at.
+   */
   replaced(): "now" | "later";
   /** It is over, until connect is called again. */
   ended(): void;
@@ -142,7 +144,12 @@ export class Session {
       const error = asError(thrown);
       this.#owner.doubt(error);
       if (conn !== this.#next) return;
-      conn.parting ??= { code: error.code, reason: error.message, reconnect: error.retryable, retry_after_ms: error.retryAfterMs };
+      conn.parting ??= {
+        code: error.code,
+        reason: error.message,
+        reconnect: error.retryable,
+        retry_after_ms: error.retryAfterMs,
+      };
       conn.end(error.code, error.message);
     }
   }
@@ -195,12 +202,14 @@ export class Session {
     const refused = REFUSED.includes(code);
     if (refused || EXPIRED.includes(code)) {
       this.#token.current = null;
-      if (this.#token.refreshable) what = "retry"; // the next one may be good: keys change, and a token may be from elsewhere
+      // the next one may be good: keys change, and a token may be from elsewhere
+      if (this.#token.refreshable) what = "retry";
     }
     if (refused && what === "retry") this.#unauthorized(code, reason);
     if (what === "renew" && (this.#next || this.conn)) return; // a newer socket of this very client has the session
     if (what === "renew" && conn.followed) what = "retry"; // one that did not get through to us
-    if (what === "renew" && this.#owner.replaced() === "later") return this.say({ state: "waiting", code, reason }); // for check
+    // for check
+    if (what === "renew" && this.#owner.replaced() === "later") return this.say({ state: "waiting", code, reason });
     if (what === "final") return opening && this.conn ? undefined : this.#final(code, reason);
     this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
   }
@@ -215,11 +224,16 @@ export class Session {
   #retry(code: number, reason: string, retryAfterMs?: number, slower = 1): void {
     const delay = backoff(this.#tries++, retryAfterMs) * slower;
     this.redial(delay);
-    if (!this.conn && !this.#next) this.say({ state: "waiting", code, reason, retry_at: Date.now() + delay, ordered: !!retryAfterMs });
+    if (!this.conn && !this.#next)
+      this.say({ state: "waiting", code, reason, retry_at: Date.now() + delay, ordered: !!retryAfterMs });
   }
 
   #final(code: number, reason: string): void {
-    this.end(new MusterError({ code, name: "REFUSED", message: reason || `closed with ${code}` }), { state: "closed", code, reason });
+    this.end(new MusterError({ code, name: "REFUSED", message: reason || `closed with ${code}` }), {
+      state: "closed",
+      code,
+      reason,
+    });
   }
   end(error: Error, connection: Connection, code?: number): void {
     this.#token.current = null; // the next connect may be another user's

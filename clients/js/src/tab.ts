@@ -88,7 +88,8 @@ export class Tab {
       return undefined; // there is none, or it is forbidden as storage is
     }
     channel.onmessage = ({ data }) => {
-      if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce)) channel.postMessage({ taken: data.nonce });
+      if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce))
+        channel.postMessage({ taken: data.nonce });
       if (data.taken === this.#nonce) this.#taken = true;
     };
     (channel as { unref?(): void }).unref?.(); // Node's would keep the process

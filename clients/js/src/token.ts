@@ -25,18 +25,29 @@ export class Token {
     if (typeof source !== "function") return Promise.resolve(source);
     let timer: ReturnType<typeof setTimeout>;
     const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new MusterError({ name: "TIMEOUT", message: "no token came", retryable: true })), ANSWER_MS);
+      timer = setTimeout(
+        () => reject(new MusterError({ name: "TIMEOUT", message: "no token came", retryable: true })),
+        ANSWER_MS,
+      );
     });
     const asked = (async () => {
       const token: unknown = await source();
       if (typeof token === "string" && token && token.length <= MAX) return token;
-      throw new MusterError({ name: "BAD_TOKEN", message: "what came is no token", retryable: true }); // such as a hotel's page
+      // such as a hotel's page
+      throw new MusterError({ name: "BAD_TOKEN", message: "what came is no token", retryable: true });
     })();
     return Promise.race([asked, late]).finally(() => clearTimeout(timer));
   }
 
-  /** Fetches the next token before this one ends, in `left` ms, and gives it to `use`, which tells how long that one lasts. */
-  renewIn(left: number | undefined, use: (token: string) => Promise<number | undefined>, failed: (error: unknown) => void): void {
+  /**
+   * Fetches the next token before this one ends, in `left` ms, and gives it to `use`, which tells how long that one
+   * lasts.
+   */
+  renewIn(
+    left: number | undefined,
+    use: (token: string) => Promise<number | undefined>,
+    failed: (error: unknown) => void,
+  ): void {
     clearTimeout(this.#timer);
     if (left === undefined || !this.refreshable) return;
     const wait = Math.min(2 ** 31 - 1, Math.max(1_000, left - Math.min(60_000, left / 2)));
@@ -49,7 +60,8 @@ export class Token {
         this.renewIn(await use(token), use, failed);
       } catch (error) {
         failed(error);
-        if (drops === this.#drops && left - wait > 2_000) this.renewIn(left - wait, use, failed); // else the server closes with 4013
+        // else the server closes with 4013
+        if (drops === this.#drops && left - wait > 2_000) this.renewIn(left - wait, use, failed);
       }
     }, wait);
   }

@@ -106,7 +106,8 @@ export class View {
 
   /**
    * Applies one part of the answer to a question about the ids asked, put at mark.
-   * When the last part (done) has come, ids that none named are offline; with whole, contacts that none named are none any more.
+   * When the last part (done) has come, ids that none named are offline; with whole, contacts that none named are none
+   * any more.
    */
   snapshot(asked: string[], part: Part, mark: number, whole = false): void {
     for (const p of part.presences ?? []) {
@@ -143,7 +144,11 @@ export class View {
 
   #put(row: Row, p: wire.Presence): void {
     const previous = row.presence;
-    const presence: Presence = Object.freeze({ ...p, state: STATES.includes(p.state) ? p.state : "unknown", stale: !!p.stale });
+    const presence: Presence = Object.freeze({
+      ...p,
+      state: STATES.includes(p.state) ? p.state : "unknown",
+      stale: !!p.stale,
+    });
     row.seen = ++this.#tick;
     if (p.ver) row.ver = p.ver;
     if (JSON.stringify(previous) === JSON.stringify(presence)) return;

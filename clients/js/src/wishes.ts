@@ -13,7 +13,8 @@ const TOO_LARGE = 125;
 const ROOMS = { ids: 50, bytes: 12_288 }; // in a connect, beside the watched users and the token
 
 /** Of the event `room`: what changed in a room that was entered, or why it could not be and is no longer wanted. */
-export type RoomEvent = (RoomChange & { room: string; count: number; error?: undefined }) | { room: string; error: MusterError };
+export type RoomEvent =
+  (RoomChange & { room: string; count: number; error?: undefined }) | { room: string; error: MusterError };
 
 /** How a room is entered: see RoomEnter in docs/protocol.md. */
 export interface RoomOptions extends Omit<wire.RoomEnter, "room"> {
@@ -121,7 +122,9 @@ export class Wishes {
     for (const u of [...conn.asked]) if (!wanted.has(u)) conn.forget(u);
     const ended = (part: wire.WatchReply) => conn === this.#on.conn() && this.#view.snapshot([], part, 0);
     for (const users of portions(conn.unasked)) {
-      conn.call("watch", { remove: users }, ended).catch((e) => this.amiss(conn, e, () => users.forEach((u) => conn.asked.add(u))));
+      conn
+        .call("watch", { remove: users }, ended)
+        .catch((e) => this.amiss(conn, e, () => users.forEach((u) => conn.asked.add(u))));
     }
     conn.unasked.clear();
     for (const users of portions(named.filter((u) => !conn.asked.has(u)))) this.#ask(conn, users);
@@ -215,7 +218,10 @@ export class Wishes {
   stands({ room, epoch, head }: wire.Conversation): void {
     if (epoch && head) this.#logs.get(room)?.stands(epoch, head);
   }
-  /** The user belongs to a room: what is said there is told whether it was entered or not, at first what came after a position. */
+  /**
+   * The user belongs to a room: what is said there is told whether it was entered or not, at first what came after a
+   * position.
+   */
   follow(id: string, after: Position): void {
     this.#followed.add(id);
     const room = new Room(id, { room: id });
@@ -235,5 +241,9 @@ export class Wishes {
 }
 
 function unwatchable(user: unknown, { message }: { message: string }): MusterError {
-  return new MusterError({ code: BAD_REQUEST, name: "BAD_REQUEST", message: `cannot watch ${String(user)}: ${message}` });
+  return new MusterError({
+    code: BAD_REQUEST,
+    name: "BAD_REQUEST",
+    message: `cannot watch ${String(user)}: ${message}`,
+  });
 }

@@ -97,9 +97,17 @@ afterEach(() => {
   mock.restoreAll();
 });
 
-export const entries = (from, to) => Array.from({ length: to - from + 1 }, (_, i) => ({ offset: from + i, body: from + i }));
+export const entries = (from, to) =>
+  Array.from({ length: to - from + 1 }, (_, i) => ({ offset: from + i, body: from + i }));
 export const outboxPush = (o) => ({ push: { outbox: { epoch: "e1", head: 99, ...o } } });
-export const step = (d) => (d.entry ? d.entry.body : d.gap ? `gap ${d.gap.from}-${d.gap.to} ${d.gap.reason}` : d.reset ? `reset ${d.position.epoch}` : d);
+export const step = (d) =>
+  d.entry
+    ? d.entry.body
+    : d.gap
+      ? `gap ${d.gap.from}-${d.gap.to} ${d.gap.reason}`
+      : d.reset
+        ? `reset ${d.position.epoch}`
+        : d;
 
 /** A client that reads its outbox into `m.got`. */
 export function reader(options = {}) {
@@ -155,7 +163,16 @@ export class Hall {
     const from = after === undefined ? Math.max(1, (before ?? head + 1) - limit) : after + 1;
     const to = after === undefined ? (before ?? head + 1) - 1 : Math.min(head, after + limit);
     const more = after === undefined ? from > 1 : to < head;
-    return { room: ROOM, epoch: this.epoch, began: this.began, head, from, to, more, messages: this.entries.slice(from - 1, Math.max(to, from - 1)) };
+    return {
+      room: ROOM,
+      epoch: this.epoch,
+      began: this.began,
+      head,
+      from,
+      to,
+      more,
+      messages: this.entries.slice(from - 1, Math.max(to, from - 1)),
+    };
   }
   /** Reads the pages that were asked for on a socket, to answer with them later. */
   async read(socket) {

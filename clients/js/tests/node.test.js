@@ -18,7 +18,10 @@ async function run(t, { ws, program, printed = () => {} }) {
   for (const file of ["muster.js", "package.json"]) copyFileSync(join(here, file), join(folder, file));
   mkdirSync(join(folder, "node_modules"));
   if (ws) symlinkSync(join(here, "node_modules/ws"), join(folder, "node_modules/ws"));
-  writeFileSync(join(folder, "program.js"), `import { Muster } from "./muster.js";\ndelete globalThis.WebSocket;\n${program}`);
+  writeFileSync(
+    join(folder, "program.js"),
+    `import { Muster } from "./muster.js";\ndelete globalThis.WebSocket;\n${program}`,
+  );
   const running = promisify(execFile)(process.execPath, [join(folder, "program.js")]);
   running.child.stdout.on("data", printed);
   return (await running).stdout;

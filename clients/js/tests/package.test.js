@@ -59,9 +59,23 @@ for (const [name, source] of [
     writeFileSync(join(app, "module.mts"), `import { Muster } from "muster-client";${program}`);
     writeFileSync(join(app, "common.cts"), `import { Muster } from "muster-client";${program}`);
     examples.forEach((text, i) => writeFileSync(join(app, `example${i}.mts`), text));
-    run(app, process.execPath, join(here, "node_modules/typescript/bin/tsc"), "--strict", "--module", "node16", "--target", "es2022",
-      "--types", "", "module.mts", "common.cts", ...examples.map((_, i) => `example${i}.mts`));
-    for (const file of ["module.mjs", "common.cjs"]) assert.equal(run(app, process.execPath, file), "idle unknown\n", file);
+    run(
+      app,
+      process.execPath,
+      join(here, "node_modules/typescript/bin/tsc"),
+      "--strict",
+      "--module",
+      "node16",
+      "--target",
+      "es2022",
+      "--types",
+      "",
+      "module.mts",
+      "common.cts",
+      ...examples.map((_, i) => `example${i}.mts`),
+    );
+    for (const file of ["module.mjs", "common.cjs"])
+      assert.equal(run(app, process.execPath, file), "idle unknown\n", file);
   });
 }
 

@@ -26,10 +26,16 @@ async function serve(socket, { rate = 20, burst = 50 } = {}) {
       if (!hard()) return socket.onclose && socket.break(4008, "rate_limited");
       if (!soft()) {
         seen.limited++;
-        return socket.say({ id, error: { code: 111, name: "RATE_LIMITED", retryable: true, retry_after_ms: 1_000 / rate } });
+        return socket.say({
+          id,
+          error: { code: 111, name: "RATE_LIMITED", retryable: true, retry_after_ms: 1_000 / rate },
+        });
       }
       seen.done.push(...(rooms?.map((r) => r.room) ?? [room ?? user ?? status]));
-      socket.say({ id, [method]: method === "connect" ? { session_id: "s1", user: "alice", done: true } : { ver: [1, 1] } });
+      socket.say({
+        id,
+        [method]: method === "connect" ? { session_id: "s1", user: "alice", done: true } : { ver: [1, 1] },
+      });
     });
   };
   socket.open();

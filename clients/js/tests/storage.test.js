@@ -8,7 +8,11 @@ const refuse = (name) => () => {
   throw new DOMException("no", name);
 };
 const full = () => Object.assign(new Store(), { setItem: refuse("QuotaExceededError") });
-const forbidden = () => ({ getItem: refuse("SecurityError"), setItem: refuse("SecurityError"), removeItem: refuse("SecurityError") });
+const forbidden = () => ({
+  getItem: refuse("SecurityError"),
+  setItem: refuse("SecurityError"),
+  removeItem: refuse("SecurityError"),
+});
 
 for (const [what, storage] of [["full", full], ["forbidden", forbidden]]) {
   test(`${what} storage: it connects, resumes its session, takes each message once, and says so once`, async () => {
@@ -19,7 +23,10 @@ for (const [what, storage] of [["full", full], ["forbidden", forbidden]]) {
     await pass(200);
     const t = await welcome(Socket.all[1], { resumed: true, outbox: { epoch: "e1", entries: entries(2, 4) } });
     const { connect } = t.of("connect")[0];
-    assert.deepEqual([connect.device_id, connect.session_id, connect.outbox], [device_id, "s1", { epoch: "e1", offset: 3 }]);
+    assert.deepEqual(
+      [connect.device_id, connect.session_id, connect.outbox],
+      [device_id, "s1", { epoch: "e1", offset: 3 }],
+    );
     assert.ok(connect.attempt > attempt);
     assert.deepEqual(m.got, [1, 2, 3, 4]);
     assert.equal(m.events("error").length, 1);

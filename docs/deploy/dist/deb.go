@@ -39,8 +39,9 @@ func (r *release) deb() ([]byte, error) {
 		return nil, err
 	}
 	for _, f := range r.files {
-		info.Contents = append(info.Contents, &files.Content{Source: filepath.Join(r.tree, f.name), Destination: "/" + f.name,
-			FileInfo: &files.ContentFileInfo{Mode: os.FileMode(f.mode), MTime: r.at}})
+		info.Contents = append(info.Contents,
+			&files.Content{Source: filepath.Join(r.tree, f.name), Destination: "/" + f.name,
+				FileInfo: &files.ContentFileInfo{Mode: os.FileMode(f.mode), MTime: r.at}})
 	}
 	if err := nfpm.PrepareForPackager(info, "deb"); err != nil {
 		return nil, err

@@ -44,7 +44,9 @@ func main() {
 }
 
 func words(e backend.Entry) []string {
-	return strings.FieldsFunc(strings.ToLower(e.Says()), func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N) })
+	return strings.FieldsFunc(strings.ToLower(e.Says()), func(r rune) bool {
+		return !unicode.In(r, unicode.L, unicode.N)
+	})
 }
 
 func (x *index) add(e backend.Entry) {

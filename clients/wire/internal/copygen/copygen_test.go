@@ -33,16 +33,21 @@ func TestFieldsNeedCounterparts(t *testing.T) {
 		"a new one to copy":    {from: same + "; Mood string", to: same, want: "Mood of From has no counterpart"},
 		"a new one to fill":    {from: same, to: same + "; Mood string", want: "Mood of To has no counterpart"},
 		"one that may be more": {from: same + "; Mood string", to: same, how: "of", want: "to.Text"},
-		"a part that is new":   {from: same, to: same + "; Mood string", how: "of", want: "Mood of To has no counterpart"},
-		"of another type":      {from: same + "; At int64", to: same + "; At string", want: "At of To has no counterpart"},
-		"done by hand":         {from: same + "; At int64", to: same + "; At string", body: "to.At = word(from.At)", want: "to.Text"},
-		"half done by hand":    {from: same + "; At int64", to: same + "; At string", body: "to.At = now", want: "At of From"},
-		"excepted":             {from: same + "; Mood string", to: same, without: "Mood: nobody asks", want: "to.Text"},
-		"excepted in silence":  {from: same + "; Mood string", to: same, without: "Mood", want: "say why"},
+		"a part that is new": {from: same, to: same + "; Mood string", how: "of",
+			want: "Mood of To has no counterpart"},
+		"of another type": {from: same + "; At int64", to: same + "; At string",
+			want: "At of To has no counterpart"},
+		"done by hand": {from: same + "; At int64", to: same + "; At string", body: "to.At = word(from.At)",
+			want: "to.Text"},
+		"half done by hand": {from: same + "; At int64", to: same + "; At string", body: "to.At = now",
+			want: "At of From"},
+		"excepted":            {from: same + "; Mood string", to: same, without: "Mood: nobody asks", want: "to.Text"},
+		"excepted in silence": {from: same + "; Mood string", to: same, without: "Mood", want: "say why"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			text := "package p\ntype other struct { " + same + " }\ntype From struct { " + c.from + " }\ntype To struct { " + c.to +
+			text := "package p\ntype other struct { " + same + " }\ntype From struct { " + c.from +
+				" }\ntype To struct { " + c.to +
 				" }\n\n//copy:fields To " + cmp.Or(c.how, "from") + " From\n"
 			if c.without != "" {
 				text += exception + c.without + "\n"

@@ -57,7 +57,8 @@ func (m *module) load(dir string) (*pkg, error) {
 		if f.source, err = os.ReadFile(name); err != nil {
 			return nil, err
 		}
-		if f.syntax, err = parser.ParseFile(f.fset, name, f.source, parser.ParseComments|parser.SkipObjectResolution); err != nil {
+		if f.syntax, err = parser.ParseFile(f.fset, name, f.source,
+			parser.ParseComments|parser.SkipObjectResolution); err != nil {
 			return nil, err
 		}
 		for _, s := range f.syntax.Imports {

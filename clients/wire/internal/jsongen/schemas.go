@@ -24,7 +24,8 @@ func writeSchemas(p *protogen.Plugin, f *protogen.File) error {
 	all := map[string]*schema{}
 	for _, m := range f.Messages {
 		name := m.GoIdent.GoName
-		s := &schema{Type: "object", Description: prose(m.Comments.Leading), Properties: map[string]*schema{}, Required: strings.Fields(always[name])}
+		s := &schema{Type: "object", Description: prose(m.Comments.Leading), Properties: map[string]*schema{},
+			Required: strings.Fields(always[name])}
 		for _, f := range m.Fields {
 			s.Properties[jsonName(f)] = schemaOf(name, f)
 		}
