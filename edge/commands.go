@@ -290,8 +290,14 @@ func (s *socket) refuseWith(id uint64, c link.Code, message string) {
 func (h *hub) commandWatch(s *socket, c *wire.Command) *request.Fault {
 	w := c.GetWatch()
 	if bad := h.mayWatch(s, w); bad != nil {
-		return bad
+		if h.changing[s] == 0 {
+			return bad
+		}
+		s.session.extra().held = []*wire.Command{c} // until the count is known
+		return nil
 	}
+	weight := 1 + len(w.Add)
+	h.changing[s] += weight
 	s.gathering.Add(1)
 	g := &collector{s: s}
 	if w.VisibleSet || len(w.Visible) > 0 {
@@ -308,6 +314,7 @@ func (h *hub) commandWatch(s *socket, c *wire.Command) *request.Fault {
 		if s.gathering.Add(-1) == 0 {
 			s.wake(^uint64(0))
 		}
+		h.watchDone(s, weight)
 	}
 	g.add()
 	if w.Contacts != nil {

@@ -47,6 +47,8 @@ type hub struct {
 	summed   []byte
 	seed     maphash.Seed
 
+	changing map[*socket]int // watch commands under way: one for each, and one for each user that it adds
+
 	timer *time.Timer
 	armed int64 // clock ms at which timer fires; 0: it does not
 }
@@ -112,7 +114,8 @@ func newHub(e *Edge, n int) *hub {
 		follows: make(map[*socket][]*followed), followerAt: make(map[followKey]int32),
 		behind: make(map[*socket][]presence.Key), late: make(map[*socket][]*wire.CastPush),
 		batches: make(map[presence.Key]roomBatch), pend: make(map[uint32]*pending),
-		turns: turns{next: make(chan func(), 1), quit: make(chan struct{})},
+		changing: make(map[*socket]int),
+		turns:    turns{next: make(chan func(), 1), quit: make(chan struct{})},
 	}
 	h.answers = h.answering()
 	for i := n; i < shards; i += e.cfg.Hubs {

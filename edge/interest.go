@@ -121,9 +121,9 @@ func (h *hub) enter(n uint32, key presence.Key) uint32 {
 	return refOf(n, i)
 }
 
-// mayWatch refuses what is over a limit of watches.
+// mayWatch refuses what is over a limit of watches, or may be when the commands under way are done.
 func (h *hub) mayWatch(s *socket, w *wire.Watch) *request.Fault {
-	had := s.byName()
+	had := s.byName() + h.changing[s]
 	if w.Replace {
 		had = 0
 	}
@@ -131,6 +131,17 @@ func (h *hub) mayWatch(s *socket, w *wire.Watch) *request.Fault {
 		return request.Over("watch: more than %d users in one session", h.edge.cfg.MaxWatches)
 	}
 	return nil
+}
+
+// watchDone notes that a watch command is done. After the last one, a watch that has waited for the count goes on.
+func (h *hub) watchDone(s *socket, weight int) {
+	if h.changing[s] -= weight; h.changing[s] > 0 {
+		return
+	}
+	delete(h.changing, s)
+	if x := s.session.rare; x != nil && x.held != nil && x.held[0].GetWatch() != nil {
+		h.resume(s, x.held)
+	}
 }
 
 // addRow makes s watch ref. fresh is false when it did already.

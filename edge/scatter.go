@@ -58,11 +58,14 @@ func (h *hub) release(q *questions, bad *wire.Error) {
 	} else {
 		h.pass(h.edge.hubOf(q.list[0].Shard), q)
 	}
-	x := q.s.session.extra()
-	later := x.held[1:]
-	x.held = nil
-	for _, c := range later {
-		h.command(q.s, c)
+	h.resume(q.s, q.s.session.rare.held[1:])
+}
+
+// resume runs the commands that were held back.
+func (h *hub) resume(s *socket, held []*wire.Command) {
+	s.session.rare.held = nil
+	for _, c := range held {
+		h.command(s, c)
 	}
 }
 

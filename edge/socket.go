@@ -103,7 +103,7 @@ type rare struct {
 	claims []ownClaim
 	read   *reading        // nil: the device does not read its user's outbox
 	guest  time.Duration   // as the token says
-	held   []*wire.Command // that wait for an earlier one, which is the first: see questions.hold
+	held   []*wire.Command // that wait, behind the first: see questions.hold and hub.watchDone
 }
 
 // unsaid stands for the last input of a user while it is not known: see hub.resumeIdle.
