@@ -419,12 +419,17 @@ func (h *hub) part(s *socket, cause link.Cause) {
 		h.edge.count.sessions.Add(-1)
 	}
 	h.stopTyping(s, "") // first: a room takes it from those who are in it
-	h.leaveRooms(s, cause)
+	if cause != link.Cause_BYE {
+		h.leaveRooms(s, cause)
+	}
 	if cause != link.Cause_CAUSE_UNSPECIFIED {
 		h.up(s.user.shard, &link.Up{Body: &link.Up_Detach{Detach: &link.Detach{
 			App: s.user.key.App, User: s.user.key.User, Session: s.session.id, Conn: s.conn, Attempt: s.session.attempt,
 			Cause: cause, Inactive: s.has(isInactive), Away: s.has(isAway), ActiveAt: s.lastInput(),
 		}}})
+	}
+	if cause == link.Cause_BYE {
+		h.leaveAfterGoodbye(s)
 	}
 	h.edge.users.part(s.user, s)
 	for _, other := range h.edge.hubs {

@@ -326,6 +326,20 @@ func (h *hub) leaveRooms(s *socket, cause link.Cause) {
 	s.session.rare.rooms = nil
 }
 
+// leaveAfterGoodbye leaves the rooms when the user's core has told the watchers. That is the way that hiding takes, and
+// who watches the user in a room would tell the two apart by their order. A detach has no answer, so an act follows it
+// that changes nothing: the end of a claim that nobody can have.
+func (h *hub) leaveAfterGoodbye(s *socket) {
+	if s.session.rare == nil || len(s.session.rare.rooms) == 0 {
+		return
+	}
+	call := h.expect(s.user.shard, short, func(*link.Down) { h.leaveRooms(s, link.Cause_BYE) })
+	act := &link.Act{Call: call, App: s.user.key.App, User: s.user.key.User, What: &link.Act_EndClaim{}}
+	if !h.up(s.user.shard, &link.Up{Body: &link.Up_Act{Act: act}}) {
+		h.answered(call, nil)
+	}
+}
+
 func (h *hub) leaveHere(m *leaving) {
 	key := presence.Key{App: m.s.user.key.App, User: m.room}
 	delete(h.late, m.s)

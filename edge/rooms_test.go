@@ -66,6 +66,7 @@ func TestLeavingStopsTyping(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inKept(t, "u", &wire.Connect{}, nil, func(k *kept) {
 				var told []string
+				k.act(func(*link.Act) *link.Acted { return &link.Acted{Code: link.Code_NOT_FOUND} })
 				k.roomCore(func(c *link.RoomCommand) *link.RoomReply {
 					if _, leaves := c.What.(*link.RoomCommand_Leave); leaves {
 						told = append(told, "leave")
