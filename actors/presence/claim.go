@@ -91,7 +91,8 @@ func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
 		return Reply{Code: Limit, Message: fmt.Sprintf("at most %d claims at once", u.cfg.Claims)}
 	}
 	u.putClaim(h, out)
-	if m := u.optional; m.hiddenView != nil && in.Session == "" {
+	// A backend's claims show as they do on a user who is offline. The status is the user's own, whoever sets it.
+	if m := u.optional; m.hiddenView != nil && in.Session == "" && c.ID != Manual {
 		m.hiddenView.claims = append(without(m.hiddenView.claims, c.ID), h)
 		out.Records = append(out.Records, u.invisibleRecord())
 	}

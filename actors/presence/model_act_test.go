@@ -87,7 +87,7 @@ func (m *model) claim(now time.Time, in SetClaim) (r result) {
 		h.session = in.Session
 	}
 	m.claims[c.ID] = h
-	if m.cover != nil && in.Session == "" {
+	if m.cover != nil && in.Session == "" && c.ID != Manual {
 		m.cover[c.ID] = h
 	}
 	return r
