@@ -25,6 +25,13 @@ var (
 	noHost   = regexp.MustCompile("^\\^|[$+`“”‘’]|\\.\\.")
 )
 
+// Slips of the hand. Apps have schemes of their own, so only what is nearly http or https is one; and ? stands for a
+// character, but not in the last word of a host.
+var (
+	nearHTTP = regexp.MustCompile(`^([htps]{3,}|\w?https?\w?|(\wttp|h\wtp|ht\wp|htt\w)s?)$`)
+	hasQuery = regexp.MustCompile(`(\.[a-z]+|^localhost)\?[^.]*$|[.:]\d+\?[a-z][^.]*$`)
+)
+
 // ParseOrigin reads a setting: an origin such as https://app.example, or a host; * and the rest of path.Match allowed
 // within a name. It returns the pattern that matches what browsers send, which is lower case, in ASCII and without
 // default port. What no page can have is an error.
@@ -46,7 +53,13 @@ func ParseOrigin(text string) (string, error) {
 	case "wss":
 		scheme = "https"
 	}
+	if scheme != "http" && scheme != "https" && nearHTTP.MatchString(scheme) {
+		return "", errors.New("the scheme is misspelt; write https://app.example")
+	}
 	host = strings.TrimRight(host, "/")
+	if hasQuery.MatchString(host) {
+		return "", errors.New("an origin has no query; write https://app.example")
+	}
 	if strings.ContainsAny(host, "/@#%=&,;\"'<>{}|() ") {
 		return "", errors.New("an origin has neither path nor user; write https://app.example")
 	}

@@ -46,6 +46,8 @@ func TestOrigins(t *testing.T) {
 		"https://*":                  "https://app.example -http://app.example -null",
 		"capacitor://localhost":      "capacitor://localhost -http://localhost",
 		"chrome-extension://abcde":   "chrome-extension://abcde",
+		"http*://shop-?.example":     "https://shop-7.example http://shop-7.example",
+		"http://10.0.0.?:300?":       "http://10.0.0.7:3001",
 		"app://.":                    "app://.",
 	} {
 		e, err := edge.New(edge.Config{Auth: tokens{}, Origins: []string{text}})
@@ -67,6 +69,8 @@ func TestOrigins(t *testing.T) {
 		"https://app example", "/", "https://app.example#x", `^https://app\.example$`, `app\.example$`,
 		"https://[a-z]+.example", "https://app..example", "$ORIGIN", "origin:https://app.example",
 		"“https://app.example”", "`https://app.example`",
+		"htps://x.example", "httpss://x.example", "htttp://x.example", "httos://x.example",
+		"https://x.example?x", "https://x.example?", "http://localhost?x", "http://localhost:3000?x",
 	} {
 		if p, err := edge.ParseOrigin(text); err == nil {
 			t.Errorf("%q is taken for %q", text, p)
