@@ -714,7 +714,8 @@ var Tab = class {
 		else this.#store.removeItem(key);
 	}
 	attempt() {
-		const n = Math.max(Date.now(), Number(this.get("attempt") || 0) + 1);
+		const next = Number(this.get("attempt")) + 1;
+		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
 		this.set("attempt", String(n));
 		return n;
 	}
@@ -909,6 +910,15 @@ var Outbox = class {
 		this.#fresh = 0;
 		clearTimeout(this.#timer);
 		clearTimeout(this.#again);
+	}
+	forget() {
+		this.#given = {
+			epoch: "",
+			offset: 0
+		};
+		this.#done = this.#acked = 0;
+		this.#any = true;
+		this.#save({ ...this.#given });
 	}
 	move() {
 		this.#strange = this.#any = true;
@@ -1900,6 +1910,7 @@ var Session = class {
 		} else return;
 		const part = conn.parting;
 		if (part) [code, reason] = [part.code || code, part.reason || reason];
+		if (opening && this.#owner.mend(reason)) return this.#retry(code, reason);
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
 		if (code === 4008) this.#pace.slower();
@@ -2356,6 +2367,19 @@ var Wishes = class {
 		this.sync();
 	}
 	enter(id, { after, ...how }) {
+		if (typeof id !== "string") {
+			const message = `cannot enter ${String(id)}: want a string`;
+			const error = new MusterError({
+				code: BAD_REQUEST,
+				name: "BAD_REQUEST",
+				message
+			});
+			queueMicrotask(() => this.#on.room({
+				room: id,
+				error
+			}));
+			return new Room(id, { room: id });
+		}
 		const params = JSON.stringify({
 			room: id,
 			...how
@@ -2969,6 +2993,7 @@ var Muster = class extends Target {
 				this.#claims.lose();
 				if (message === "the token is for another device") this.#bound = true;
 			},
+			mend: (reason) => this.#mend(reason),
 			replaced: () => this.#replaced(),
 			ended: () => {
 				this.#unlisten.abort();
@@ -3043,6 +3068,21 @@ var Muster = class extends Target {
 		this.#wishes.sync();
 		this.#sending.start(reply.user);
 		this.#conversations.connected(conn, reply.conversations);
+	}
+	#mend(reason) {
+		const field = /^connect\.(\w+)/.exec(reason)?.[1];
+		const named = this.#options.deviceId;
+		if (field === "session_id" && this.sessionId) {
+			this.sessionId = "";
+			this.#tab.set("session", "");
+		} else if (field === "device_id" && this.deviceId !== named) this.#become(named || void 0);
+		else if (field === "outbox" && this.#outbox) this.#outbox.forget();
+		else return false;
+		this.#error(new MusterError({
+			name: "SPOILED",
+			message: `dropped what was stored: ${reason}`
+		}));
+		return true;
 	}
 	#replaced() {
 		const { deviceId } = this.#options;

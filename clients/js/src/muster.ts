@@ -498,6 +498,7 @@ export class Muster extends Target<MusterEvents> {
           this.#claims.lose();
           if (message === "the token is for another device") this.#bound = true;
         },
+        mend: (reason) => this.#mend(reason),
         replaced: () => this.#replaced(),
         ended: () => {
           this.#unlisten.abort();
@@ -578,6 +579,19 @@ export class Muster extends Target<MusterEvents> {
     this.#wishes.sync();
     this.#sending.start(reply.user);
     void this.#conversations.connected(conn, reply.conversations);
+  }
+
+  #mend(reason: string): boolean {
+    const field = /^connect\.(\w+)/.exec(reason)?.[1];
+    const named = this.#options.deviceId;
+    if (field === "session_id" && this.sessionId) {
+      this.sessionId = "";
+      this.#tab.set("session", "");
+    } else if (field === "device_id" && this.deviceId !== named) this.#become(named || undefined);
+    else if (field === "outbox" && this.#outbox) this.#outbox.forget();
+    else return false;
+    this.#error(new MusterError({ name: "SPOILED", message: `dropped what was stored: ${reason}` }));
+    return true;
   }
 
   #replaced(): "now" | "later" {

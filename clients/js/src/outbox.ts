@@ -117,6 +117,14 @@ export class Outbox {
     clearTimeout(this.#again);
   }
 
+  /** @internal The position that was loaded is spoiled: from the oldest entry kept. */
+  forget(): void {
+    this.#given = { epoch: "", offset: 0 };
+    this.#done = this.#acked = 0;
+    this.#any = true;
+    void this.#save({ ...this.#given });
+  }
+
   /** From the next connect on this is another device, at the same position. */
   move(): void {
     this.#strange = this.#any = true;

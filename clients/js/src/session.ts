@@ -39,6 +39,8 @@ export interface Owner {
   lost(): void;
   /** A connect failed. Perhaps the session has begun anew, and only the answer that says so is lost. */
   doubt(error: MusterError): void;
+  /** Drops what was stored, if a connect was refused for that; true: the next one may succeed. */
+  mend(reason: string): boolean;
   /**
    * Another client has this session. Returns whether to go on with a new one at once, or when the page is looked at.
    */
@@ -194,6 +196,7 @@ export class Session {
     } else return;
     const part = conn.parting;
     if (part) [code, reason] = [part.code || code, part.reason || reason];
+    if (opening && this.#owner.mend(reason)) return this.#retry(code, reason);
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
     if (code === TOO_FAST) this.#pace.slower();

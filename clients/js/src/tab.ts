@@ -41,7 +41,8 @@ export class Tab {
   }
   /** A number above that of every try before; the highest attempt of a session wins. */
   attempt(): number {
-    const n = Math.max(Date.now(), Number(this.get("attempt") || 0) + 1);
+    const next = Number(this.get("attempt")) + 1;
+    const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
     this.set("attempt", String(n));
     return n;
   }

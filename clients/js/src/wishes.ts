@@ -55,6 +55,12 @@ export class Wishes {
     this.sync();
   }
   enter(id: string, { after, ...how }: RoomOptions): Room {
+    if (typeof id !== "string") {
+      const message = `cannot enter ${String(id)}: want a string`;
+      const error = new MusterError({ code: BAD_REQUEST, name: "BAD_REQUEST", message });
+      queueMicrotask(() => this.#on.room({ room: id, error }));
+      return new Room(id, { room: id });
+    }
     const params = JSON.stringify({ room: id, ...how });
     const copy = () => JSON.parse(params); // as info may change
     const before = this.#rooms.get(id);

@@ -147,3 +147,12 @@ test("a user whose id fits no frame is watched no longer", async () => {
   assert.equal(m.watched.length, 1);
   assert.equal(m.events("error").length, 1);
 });
+
+test("a room whose id is no string fails once, with its reason", async () => {
+  const m = client();
+  m.enter(42);
+  m.enter("lobby");
+  const s = await up(m);
+  assert.deepEqual(s.of("connect")[0].connect.rooms, [{ room: "lobby" }]);
+  assert.deepEqual(m.events("room").map((e) => [e.room, e.error.message]), [[42, "cannot enter 42: want a string"]]);
+});

@@ -81,3 +81,38 @@ test("the application's own functions for the position meet forbidden storage: i
   assert.deepEqual(m.got, [1, 2, 3]);
   assert.equal(m.events("error").length, 1);
 });
+
+/** The server refuses the latest connect for one of its fields. */
+async function refuseField(field) {
+  const s = Socket.all.at(-1);
+  s.open();
+  await turn();
+  s.say({ id: s.of("connect")[0].id, error: { code: 107, name: "BAD_REQUEST", message: `connect.${field}: no` } });
+  await turn();
+  await pass(2_000);
+}
+
+test("what was stored and is refused is dropped, each said once", async () => {
+  const storage = new Store();
+  const spoiled = { device: "a b", session: "x", outbox: '{"epoch":"x","offset":7}', attempt: "x", free: "1" };
+  for (const [key, value] of Object.entries(spoiled)) storage.setItem(`muster.${key}`, value);
+  const m = reader({ storage });
+  m.connect().catch(() => {});
+  await turn();
+  for (const field of ["outbox.epoch", "session_id", "device_id"]) await refuseField(field);
+  const s = await welcome(Socket.all.at(-1), { outbox: { epoch: "e1", entries: entries(1, 2) } });
+  const { connect } = s.of("connect")[0];
+  assert.match(connect.device_id, /^[0-9a-f]{32}$/);
+  assert.ok(connect.attempt > 0);
+  assert.deepEqual([connect.session_id, connect.outbox, m.got], [undefined, {}, [1, 2]]);
+  assert.equal(m.events("error").length, 3);
+});
+
+test("a device id of the application's that is refused is not replaced", async () => {
+  const m = client({ deviceId: "a b" });
+  m.connect().catch(() => {});
+  await turn();
+  await refuseField("device_id");
+  await refuseField("device_id");
+  assert.equal(m.connection.state, "closed");
+});
