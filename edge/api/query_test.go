@@ -54,7 +54,7 @@ func TestActsKnowTheirQuery(t *testing.T) {
 	if acts < 15 || len(core.sent) > 0 {
 		t.Fatalf("%d acts, sent %v", acts, core.sent)
 	}
-	for _, query := range []string{"", "?", "?app=shop", "?app=shop&app=shop", "?app="} {
+	for _, query := range []string{"", "?", "?app=shop", "?app=shop&app=shop"} {
 		if w := do(a, newRequest("DELETE", "/v1/users/xena"+query, "")); w.Code != http.StatusOK {
 			t.Errorf("%q: %d %s", query, w.Code, w.Body)
 		}
@@ -71,5 +71,24 @@ func TestActsKnowTheirQuery(t *testing.T) {
 		if w := do(a, r); w.Code != http.StatusOK {
 			t.Errorf("%s: %d %s", r.URL, w.Code, w.Body)
 		}
+	}
+}
+
+// An unset variable of a shell does not stand for the app "default" where something is changed.
+func TestEmptyApp(t *testing.T) {
+	core := newFake(t)
+	a := newAPI(t, core)
+	byHeader := newRequest("DELETE", "/v1/users/xena", "")
+	byHeader.Header.Set("X-Muster-App", "")
+	for _, r := range []*http.Request{
+		newRequest("DELETE", "/v1/users/xena?app=", ""), newRequest("DELETE", "/v1/users/xena?app", ""), byHeader,
+	} {
+		wantError(t, do(a, r), http.StatusBadRequest, wire.CodeBadRequest)
+	}
+	if len(core.sent) > 0 {
+		t.Errorf("sent %v", core.sent)
+	}
+	if w := do(a, newRequest("GET", "/v1/users/xena?app=", "")); w.Code != http.StatusOK {
+		t.Errorf("a read: %d %s", w.Code, w.Body)
 	}
 }
