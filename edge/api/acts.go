@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"reflect"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -89,6 +90,17 @@ func (a *API) acts() {
 		OperationID: "revoke", Method: http.MethodPost, Path: "/v1/users/{id}/revoke", Tags: user,
 		Summary: "Revoke tokens of a user", Description: "Those issued before a time, or one by its jti; without either all issued until now. Sessions that came with them end.",
 	}, a.revoke)
+}
+
+// leaveWordsToTable has the table of commands judge the words of these bodies, as it does a socket's: it takes "DND"
+// and "", too. The OpenAPI document, which is rendered before, lists their usual spellings.
+func (a *API) leaveWordsToTable() {
+	schemas := a.huma.OpenAPI().Components.Schemas
+	for _, body := range []any{statusRequestBody{}, claimRequestBody{}, notifyWhenRequestBody{}} {
+		for _, field := range schemas.Schema(reflect.TypeOf(body), false, "").Properties {
+			field.Enum = nil
+		}
+	}
 }
 
 func (a *API) setStatus(ctx context.Context, in *statusRequest) (empty, error) {

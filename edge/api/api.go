@@ -22,7 +22,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"muster/actors/link"
-	"muster/clients/wire"
 	"muster/edge/request"
 )
 
@@ -122,6 +121,7 @@ func New(cfg Config) (*API, error) {
 	if err := a.serveOpenAPI(); err != nil {
 		return nil, fmt.Errorf("api: OpenAPI: %w", err)
 	}
+	a.leaveWordsToTable()
 	Health(a.mux, cfg.Ready)
 	if cfg.Gatherer != nil {
 		a.mux.Handle("GET /metrics", promhttp.HandlerFor(cfg.Gatherer, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}))
@@ -142,7 +142,7 @@ func humaConfig(version string) huma.Config {
 			return fmt.Errorf("not valid JSON: %w", err)
 		}
 		// The decoder would put another character there.
-		if half := wire.HalfCharacter(data); half != nil && !inItem(half.Path) {
+		if half := halfOutsideItems(data); half != nil {
 			return half
 		}
 		return nil

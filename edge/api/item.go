@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/http"
 	"reflect"
@@ -28,9 +29,33 @@ func (Item[T]) Schema(r huma.Registry) *huma.Schema {
 	}}
 }
 
-// inItem reports that a place in a body is within an Item. Such bodies have nothing but their items.
-func inItem(path string) bool {
-	return strings.HasPrefix(path, "rows[") || strings.HasPrefix(path, "contacts[")
+// halfOutsideItems finds half a character in a body, but not in the lists whose items are checked one by one.
+func halfOutsideItems(body []byte) *wire.FieldError {
+	half := wire.HalfCharacter(body)
+	var fields map[string]json.RawMessage
+	if half == nil || !strings.Contains(half.Path, "[") || json.Unmarshal(body, &fields) != nil {
+		return half
+	}
+	for _, list := range []string{"rows", "contacts", "users", "add", "remove"} {
+		if bytes.HasPrefix(fields[list], []byte("[")) {
+			delete(fields, list)
+		}
+	}
+	rest, _ := json.Marshal(fields) // they were just read
+	return wire.HalfCharacter(rest)
+}
+
+func userItem(id string) Item[string] {
+	raw, _ := json.Marshal(id)
+	return Item[string]{raw}
+}
+
+// readUser returns the id in a list of users, "" if it is no string, and why it can be no user's.
+func (a *API) readUser(i Item[string]) (id string, wrong *Error) {
+	if !bytes.HasPrefix(i.raw, []byte(`"`)) || json.Unmarshal(i.raw, &id) != nil {
+		return "", badRequest("%.64s is no user's id: want a string", i.raw)
+	}
+	return id, a.badUser(id) // half a character has become U+FFFD, which no id has
 }
 
 // readItem returns the item, or as much as can be read of it with what is wrong.

@@ -31,12 +31,14 @@ type handshakeReply struct {
 
 type notifyWhenRequest struct {
 	UserPath
-	Body struct {
-		User  string `json:"user" doc:"Whom to wait for"`
-		State string `json:"state,omitempty" enum:"online" default:"online"`
-		TTLMs uint64 `json:"ttl_ms,omitempty" maximum:"2592000000" doc:"From 10,000; 0: 7 days"`
-		End   bool   `json:"end,omitempty" doc:"Wait no longer"`
-	}
+	Body notifyWhenRequestBody
+}
+
+type notifyWhenRequestBody struct {
+	User  string `json:"user" doc:"Whom to wait for"`
+	State string `json:"state,omitempty" enum:"online" default:"online"`
+	TTLMs uint64 `json:"ttl_ms,omitempty" maximum:"2592000000" doc:"From 10,000; 0: 7 days"`
+	End   bool   `json:"end,omitempty" doc:"Wait no longer"`
 }
 
 type deviceRequest struct {

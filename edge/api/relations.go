@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
-	"google.golang.org/protobuf/proto"
 
 	"muster/clients/wire"
 	"muster/edge/request"
@@ -43,8 +42,8 @@ type audienceRequest struct {
 type relationRequest struct {
 	UserPath
 	Body struct {
-		Add    []string `json:"add,omitempty" maxItems:"1000" nullable:"false"`
-		Remove []string `json:"remove,omitempty" maxItems:"1000" nullable:"false"`
+		Add    []Item[string] `json:"add,omitempty" maxItems:"1000" nullable:"false"`
+		Remove []Item[string] `json:"remove,omitempty" maxItems:"1000" nullable:"false"`
 	}
 }
 
@@ -80,9 +79,6 @@ func (a *API) setAudience(ctx context.Context, in *audienceRequest) (empty, erro
 		ttl := uint64(g.TTLMs)
 		m.Grant = append(m.Grant, &wire.Grant{To: g.To, Fields: g.Fields, TtlMs: &ttl})
 	}
-	if proto.Size(m) == 0 {
-		return empty{}, badRequest("body: name at least one field or grant")
-	}
 	_, err := a.do(ctx, request.Caller{User: in.ID}, &wire.Command{Method: &wire.Command_Audience{Audience: m}})
 	return empty{}, err
 }
@@ -99,8 +95,9 @@ func (r *Rule) in() *wire.Rule {
 func (a *API) names(in *relationRequest) ([]Result, error) {
 	out := make([]Result, 0, len(in.Body.Add)+len(in.Body.Remove))
 	added := map[string]bool{}
-	for i, user := range slices.Concat(in.Body.Add, in.Body.Remove) {
-		r := Result{User: user, Error: a.badUser(user)}
+	for i, item := range slices.Concat(in.Body.Add, in.Body.Remove) {
+		user, wrong := a.readUser(item)
+		r := Result{User: user, Error: wrong}
 		switch {
 		case r.Error != nil:
 		case user == in.ID:

@@ -104,7 +104,7 @@ func (a *API) exactly(ctx context.Context, list []*link.Occupant) map[string]str
 	ask := &presenceRequest{}
 	for _, o := range list {
 		if o.Sight != 0 && !o.Hidden {
-			ask.Body.Users = append(ask.Body.Users, o.User)
+			ask.Body.Users = append(ask.Body.Users, userItem(o.User))
 		}
 	}
 	found := map[string]string{}

@@ -33,7 +33,7 @@ type userRequest struct {
 type presenceRequest struct {
 	Freshness
 	Body struct {
-		Users []string `json:"users" minItems:"1" maxItems:"1000" doc:"Ids of users; each is answered once" nullable:"false"`
+		Users []Item[string] `json:"users" minItems:"1" maxItems:"1000" doc:"Ids of users; each is answered once" nullable:"false"`
 	}
 }
 
@@ -132,13 +132,14 @@ func (a *API) presences(ctx context.Context, in *presenceRequest) (presenceReply
 	reply := presenceReply{Presences: make([]Presence, 0, len(in.Body.Users))}
 	byShard := map[uint32][]string{}
 	var shards []uint32
-	for _, user := range in.Body.Users {
-		if _, twice := at[user]; twice {
+	for _, item := range in.Body.Users {
+		user, wrong := a.readUser(item)
+		if _, twice := at[user]; twice && user != "" {
 			continue
 		}
 		at[user] = len(reply.Presences)
 		p := Presence{User: user, State: unknown}
-		if p.Error = a.badUser(user); p.Error == nil {
+		if p.Error = wrong; wrong == nil {
 			shard := link.ShardOf(app, link.KindUser, user)
 			if byShard[shard] == nil {
 				shards = append(shards, shard)

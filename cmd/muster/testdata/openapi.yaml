@@ -750,7 +750,9 @@ components:
         users:
           description: Ids of users; each is answered once
           items:
-            type: string
+            anyOf:
+              - type: string
+              - description: Anything else is answered with an error of its own
           maxItems: 1000
           minItems: 1
           type: array
@@ -805,7 +807,9 @@ components:
         users:
           description: Into whose outboxes
           items:
-            type: string
+            anyOf:
+              - type: string
+              - description: Anything else is answered with an error of its own
           maxItems: 1000
           minItems: 1
           type: array
@@ -854,12 +858,16 @@ components:
       properties:
         add:
           items:
-            type: string
+            anyOf:
+              - type: string
+              - description: Anything else is answered with an error of its own
           maxItems: 1000
           type: array
         remove:
           items:
-            type: string
+            anyOf:
+              - type: string
+              - description: Anything else is answered with an error of its own
           maxItems: 1000
           type: array
       type: object
