@@ -3,6 +3,7 @@ package actors
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -182,5 +183,25 @@ func TestErasedAfterLeaving(t *testing.T) {
 		if !kept {
 			t.Error("what others said is gone, too")
 		}
+	})
+}
+
+// The largest step of a room is stored whole or not at all: a crash between two parts would leave members that no entry
+// has added.
+func TestLargeStepIsOneProposal(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e, room, members := c.edges[0], "team:"+strings.Repeat("a", 123), make([]string, wire.MaxWatch)
+		for i := range members {
+			members[i] = fmt.Sprintf("%0128d", i)
+		}
+		d.hold(true)
+		before := c.node.stats.Proposals.Load()
+		call := e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}}})
+		if synctest.Wait(); c.node.stats.Proposals.Load() != before+1 {
+			t.Error(c.node.stats.Proposals.Load()-before, "proposals")
+		}
+		d.hold(false)
+		pass(2 * time.Second)
+		e.replied(call)
 	})
 }

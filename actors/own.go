@@ -296,17 +296,14 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 	if len(writes) == 0 {
 		return 0, nil
 	}
-	p, u := &proposal{byCommand: true}, &userRecords{queue: s.queueOf(a)}
-	s.addAllLazy(p, now) // first: what is written now counts more than what waited
-	from := len(p.writes)
-	p.writes = append(p.writes, writes...)
+	p, u := &proposal{byCommand: true, whole: true, writes: writes}, &userRecords{queue: s.queueOf(a)}
 	for _, t := range out.Tells {
 		t.To.App = a.key.App
 		told, _ := proto.Marshal(t.What)
 		s.proposeTransfer(p, row.StoredTransfer{From: a.name(), To: t.To, At: now, Told: told})
 	}
 	s.proposeRoomEvents(p, a.key, out.Said)
-	s.showUncommitted(p, from)
+	s.showUncommitted(p, 0)
 	u.queue.proposed, p.users = append(u.queue.proposed, u), append(p.users, u)
 	if err := s.propose(p, now); err != nil {
 		return 0, err

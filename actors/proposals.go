@@ -42,6 +42,7 @@ type proposal struct {
 	counted     bool        // it changes the counters
 	done        func(error) // nil: nobody waits
 	byCommand   bool        // a flush is not
+	whole       bool        // its rows make sense only together
 	size        int64       // bytes that a command has under way
 }
 
@@ -210,7 +211,7 @@ func (s *shardActor) propose(p *proposal, now time.Time) error {
 		p.writes = slices.Insert(p.writes, 0, Write{Key: row.CountersKey(), Value: row.EncodeCounters(s.counters)})
 	}
 	first := len(s.inFlight)
-	for n := fitting(p.writes); n < len(p.writes); n = fitting(p.writes) {
+	for n := p.fitting(); n < len(p.writes); n = p.fitting() {
 		s.enqueueProposal(&proposal{writes: p.writes[:n:n], byCommand: p.byCommand}, now)
 		p.writes = p.writes[n:]
 	}
@@ -258,13 +259,19 @@ func (s *shardActor) enqueueProposal(p *proposal, now time.Time) {
 }
 
 // maxWrites is how many bytes one proposal has, about: the store takes no more than 1 MiB.
-const maxWrites = 512 << 10
+const (
+	maxWrites = 512 << 10
+	maxWhole  = 1023 << 10
+)
 
 // fitting is how many writes one proposal takes.
-func fitting(writes []Write) int {
-	size := 0
+func (p *proposal) fitting() int {
+	writes, size, most := p.writes, 0, maxWrites
+	if p.whole {
+		most = maxWhole
+	}
 	for i := range writes {
-		if size += sizeOf(&writes[i]); size > maxWrites && i > 0 {
+		if size += sizeOf(&writes[i]); size > most && i > 0 {
 			return i
 		}
 	}

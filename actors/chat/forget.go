@@ -70,6 +70,7 @@ func follow(at *uint64, left *int, rows core.Rows, change func(*Entry) (before u
 			*at = 0
 			return
 		}
+		*left -= weight(e.Said) / 512 // so that a step is one proposal
 		*at = change(e)
 	}
 }

@@ -119,6 +119,7 @@ func (s *step) endSilent() {
 			s.put(headRow(), &s.head)
 		default:
 			s.finish(of, tail)
+			return // the alarm rings again for the others: together they may be too large
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -135,6 +136,9 @@ type step struct {
 }
 
 func (s *step) put(at core.Row, v proto.Message) {
+	if at == headRow() || at == marksRow() { // which one step may change for each of many members
+		s.out.Puts = slices.DeleteFunc(s.out.Puts, func(p core.Put) bool { return p.Row == at })
+	}
 	s.out.Puts = append(s.out.Puts, core.Put{Row: at, Value: v})
 	if at.Kind == OfMember && v == nil {
 		delete(s.people, at.ID)
