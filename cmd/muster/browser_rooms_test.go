@@ -161,4 +161,20 @@ func (b *browser) testRoom(t *testing.T) {
 			t.Errorf("number %d is missing in %v", n, want)
 		}
 	}
+
+	laptop.eventually("delivered, not read", `muster.ticks(room.id).delivered === 31 && muster.ticks(room.id).read === 1`)
+	bob.do(chromedp.Evaluate[chromedp.Void](`muster.read(room.id); muster.react(room.messages[1], "👍");
+		void muster.stream(room.id, {}, (async function* () {
+			yield "Zo"; yield "ë"; await new Promise((go) => (window.go = go)); yield " is here";
+		})())`))
+	for _, d := range devices {
+		d.eventually("the reaction", `room.messages[1].reactions?.[0].count === 1`)
+		d.eventually("whose it is", `!!room.messages[1].reactions[0].mine === (muster.user === "bob")`)
+		d.eventually("the text so far", `room.messages.at(-1).text === "Zoë" && room.messages.at(-1).open`)
+	}
+	bob.do(chromedp.Evaluate[chromedp.Void](`go()`))
+	for _, d := range devices[:2] {
+		d.eventually("the whole text", `room.messages.at(-1).text === "Zoë is here" && !room.messages.at(-1).open`)
+		d.eventually("read", `muster.ticks(room.id).read === 31`)
+	}
 }
