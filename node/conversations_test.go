@@ -196,6 +196,8 @@ func TestCast(t *testing.T) {
 		r.until(fmt.Sprintf(`"id":%d`, id), fmt.Sprintf(`%q:{`, command))
 	}
 	bob, eve, away := dialRaw(t, n, "bob", "phone"), dialRaw(t, n, "eve", "phone"), dialRaw(t, n, "eve", "laptop")
+	away.until(room) // it follows from here on
+	bob.until(room)
 	say(bob, 2, "room.enter", "")
 	say(eve, 2, "room.enter", "")
 	say(bob, 3, "cast", `,"key":"cursor","body":1`)
