@@ -162,7 +162,7 @@ func (b *browser) testRoom(t *testing.T) {
 		}
 	}
 
-	laptop.eventually("delivered, not read", `muster.ticks(room.id).delivered === 31 && muster.ticks(room.id).read === 1`)
+	laptop.eventually("delivered", `muster.ticks(room.id).delivered === 31 && muster.ticks(room.id).read === 1`)
 	bob.do(chromedp.Evaluate[chromedp.Void](`muster.read(room.id); muster.react(room.messages[1], "👍");
 		void muster.stream(room.id, {}, (async function* () {
 			yield "Zo"; yield "ë"; await new Promise((go) => (window.go = go)); yield " is here";
