@@ -16,11 +16,6 @@ const (
 var (
 	code      = regexp.MustCompile(`\.(go|proto|ts|js|sh)$`)
 	structTag = regexp.MustCompile(" `\\w+:\".*\"`$") // cannot be broken
-	// notWrapped are new files that may still have longer lines.
-	notWrapped = regexp.MustCompile(`^actors/(chat/|(own|follows|two|lasting)[._])|\.proto$|^edge/request/` +
-		`|^edge/(api/)?(lasting|conversations|cast|rooms|commands)[._]|^edge/auth/(claims|caps)[._]` +
-		`|^lab/(chaos/.*talk|bench/(room|conversations))|^node/(conversations|lasting|list)_` +
-		`|^clients/.*/(lasting|conversations?|messages|sending|members|rooms?|list|log|hear|cast|chat)[._]`)
 )
 
 // TestWidth keeps lines short in files that the first release did not have, under this name or another.
@@ -31,7 +26,7 @@ func TestWidth(t *testing.T) {
 	}
 	for file := range strings.FieldsSeq(string(added)) {
 		built := strings.HasPrefix(file, "clients/js/muster.")
-		if !code.MatchString(file) || built || generated(file) || notWrapped.MatchString(file) {
+		if !code.MatchString(file) || built || generated(file) {
 			continue
 		}
 		for i, line := range strings.Split(read(t, file), "\n") {

@@ -36,7 +36,8 @@ func (e *testEdge) replied(call uint64) *wire.Reply {
 	e.t.Helper()
 	synctest.Wait()
 	r := &wire.Reply{}
-	if d := e.answer(call); d.GetActed().GetCode() != link.Code_OK || proto.Unmarshal(d.GetActed().GetReply(), r) != nil {
+	if d := e.answer(call); d.GetActed().GetCode() != link.Code_OK ||
+		proto.Unmarshal(d.GetActed().GetReply(), r) != nil {
 		e.t.Fatalf("call %d: %v", call, d)
 	}
 	return r
@@ -46,7 +47,9 @@ func (e *testEdge) replied(call uint64) *wire.Reply {
 func TestHistoryOfWhatIsNotStoredYet(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e, room := c.edges[0], "team:a"
-		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team"}}}))
+		e.replied(e.tell(room, &wire.Command{
+			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team"}},
+		}))
 		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}}}))
 		d.hold(true)
 		e.tell(room, &wire.Command{Method: &wire.Command_Edit{Edit: &wire.Edit{ClientId: "2", Offset: 2, Body: "2"}}})
@@ -70,7 +73,9 @@ func TestSilentRoomIsTrimmed(t *testing.T) {
 		make := &wire.RoomCreate{Kind: "team", Settings: &wire.RoomSettings{KeepMs: &keep}}
 		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: make}}))
 		for range 500 {
-			e.replied(e.tell(room, &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}}}))
+			e.replied(e.tell(room, &wire.Command{
+				Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}},
+			}))
 		}
 		own := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
 		entries := row.OwnRange(own, core.Row{Kind: chat.OfEntry}, core.Row{Kind: chat.OfEntry, Offset: 1 << 40})
@@ -84,8 +89,12 @@ func TestSilentRoomIsTrimmed(t *testing.T) {
 		if d.count(ended) != 0 {
 			t.Errorf("%d expiry rows are left", d.count(ended))
 		}
-		said := e.replied(e.tell(room, &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}}}))
-		page := e.replied(e.tell(room, &wire.Command{Method: &wire.Command_History{History: &wire.History{}}})).GetHistory()
+		said := e.replied(e.tell(room, &wire.Command{
+			Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}},
+		}))
+		page := e.replied(e.tell(room, &wire.Command{
+			Method: &wire.Command_History{History: &wire.History{}},
+		})).GetHistory()
 		if said.GetSend().GetOffset() != 502 || page.First != 502 || len(page.Messages) != 1 || page.More {
 			t.Errorf("then %v, and %v", said, page)
 		}
@@ -97,12 +106,18 @@ func TestEndedRoomLeavesNothing(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e, room := c.edges[0], "team:a"
 		members := []string{"ann", "bob", "carl"}
-		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team", Members: members}}}))
-		e.replied(e.tellAs("ann", room, &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}}}))
+		e.replied(e.tell(room, &wire.Command{
+			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team", Members: members}},
+		}))
+		e.replied(e.tellAs("ann", room, &wire.Command{
+			Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}},
+		}))
 		pass(time.Minute)
 		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{}}}))
 		pass(24 * time.Hour)
-		late := e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team"}}})
+		late := e.tell(room, &wire.Command{
+			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team"}},
+		})
 		if synctest.Wait(); e.answer(late).GetActed().GetCode() != link.Code_ENDED {
 			t.Errorf("made again at once: %v", e.answer(late))
 		}
@@ -115,18 +130,24 @@ func TestEndedRoomLeavesNothing(t *testing.T) {
 				return true
 			})
 		}
-		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team"}}}))
+		e.replied(e.tell(room, &wire.Command{
+			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team"}},
+		}))
 	})
 }
 
-// What edges announce are claims: who does not belong to a room that lasts gets no place in it, and the edge is told so.
+// What edges announce are claims: who does not belong to a room that lasts gets no place in it, and the edge is told
+// so.
 func TestPlacesAreChecked(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, _ *disk) {
 		e, room := c.edges[0], "team:a"
-		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team", Members: []string{"bob"}}}}))
+		e.replied(e.tell(room, &wire.Command{
+			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team", Members: []string{"bob"}}},
+		}))
 		bob, zoe := e.enter("bob", room, 1), e.enter("zoe", room, 2) // the edge goes on to hold both
 		synctest.Wait()
-		if e.answer(bob).GetRoom().GetCode() != link.Code_OK || e.answer(zoe).GetRoom().GetCode() != link.Code_NOT_FOUND {
+		if e.answer(bob).GetRoom().GetCode() != link.Code_OK ||
+			e.answer(zoe).GetRoom().GetCode() != link.Code_NOT_FOUND {
 			t.Fatal(e.answer(bob), e.answer(zoe))
 		}
 		pass(time.Second)
@@ -148,14 +169,19 @@ func TestPlacesAreChecked(t *testing.T) {
 	})
 }
 
-// Who is erased is named nowhere any more, nor in rooms that it has left, and what it wrote there is gone if that was asked for.
+// Who is erased is named nowhere any more, nor in rooms that it has left, and what it wrote there is gone if that was
+// asked for.
 func TestErasedAfterLeaving(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e, room := c.edges[0], "team:a"
 		say := func(user, text string) {
-			e.replied(e.tellAs(user, room, &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: text}}}))
+			e.replied(e.tellAs(user, room, &wire.Command{
+				Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: text}},
+			}))
 		}
-		e.replied(e.tellAs("ann", room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team", Members: []string{"bob", "bobo"}, Settings: &wire.RoomSettings{Send: "everyone"}}}}))
+		e.replied(e.tellAs("ann", room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{
+			Kind: "team", Members: []string{"bob", "bobo"}, Settings: &wire.RoomSettings{Send: "everyone"},
+		}}}))
 		say("bob", `"spoken"`)
 		say("ann", `"kept"`)
 		pass(time.Second)
@@ -196,7 +222,9 @@ func TestLargeStepIsOneProposal(t *testing.T) {
 		}
 		d.hold(true)
 		before := c.node.stats.Proposals.Load()
-		call := e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}}})
+		call := e.tell(room, &wire.Command{
+			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}},
+		})
 		if synctest.Wait(); c.node.stats.Proposals.Load() != before+1 {
 			t.Error(c.node.stats.Proposals.Load()-before, "proposals")
 		}

@@ -123,7 +123,8 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 			in.Digest = digest(string((&wire.Command{Method: m}).AppendJSON(nil)))
 		}
 	}
-	if w := wire.WrittenBy(in.Wire); w != nil && act.GetBody() != "" { // the same message, whatever the check says again
+	// the same message, whatever the check says again
+	if w := wire.WrittenBy(in.Wire); w != nil && act.GetBody() != "" {
 		*w.Body, *w.Preview = act.Body, act.Preview
 	}
 	return in, !once || len(act.GetId()) == len(in.ID)
@@ -153,7 +154,9 @@ func acted(m *link.Up, r chat.Reply) *link.Down {
 	if act.GetCall() == 0 {
 		return nil
 	}
-	out := &link.Acted{Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs)}
+	out := &link.Acted{
+		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
+	}
 	if r.Wire != nil {
 		out.Reply, _ = proto.Marshal(r.Wire) // its texts came as UTF-8
 	}
@@ -280,8 +283,8 @@ func said(a *activation, user string, p *wire.Push) *link.RoomSaid {
 	return m
 }
 
-// keepOwn makes what an actor changes of its rows durable, with what it tells others, and returns the proposal that what follows must
-// wait for; 0: none.
+// keepOwn makes what an actor changes of its rows durable, with what it tells others, and returns the proposal that
+// what follows must wait for; 0: none.
 func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now time.Time) (uint64, error) {
 	writes := row.Puts(nil, a.name(), out.Puts)
 	if t := m.up.GetTransfer(); t != nil && !out.Again {

@@ -68,8 +68,8 @@ func (s *shardActor) tellBlock(p *proposal, k core.Key, other string, on bool, n
 	}
 }
 
-// forgetRooms takes a user who is erased out of all rooms that name it, with messages also all that it has said there, and removes its list
-// of conversations.
+// forgetRooms takes a user who is erased out of all rooms that name it, with messages also all that it has said there,
+// and removes its list of conversations.
 func (s *shardActor) forgetRooms(p *proposal, k core.Key, messages bool, now time.Time) {
 	list := listOf(k)
 	for _, kind := range []byte{chat.OfKept, chat.OfLeft, chat.OfLater} {
@@ -90,6 +90,7 @@ func (s *shardActor) forgetRooms(p *proposal, k core.Key, messages bool, now tim
 func (s *shardActor) tellRoom(p *proposal, k core.Key, room string, what *chat.Told, now time.Time) {
 	told, _ := proto.Marshal(what)
 	s.proposeTransfer(p, row.StoredTransfer{
-		From: listOf(k), To: core.Actor{Kind: chat.RoomKind, Key: core.Key{App: k.App, User: room}}, At: now, Told: told,
+		From: listOf(k), To: core.Actor{Kind: chat.RoomKind, Key: core.Key{App: k.App, User: room}}, At: now,
+		Told: told,
 	})
 }

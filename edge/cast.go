@@ -29,7 +29,8 @@ func (h *hub) cast(n uint32, key presence.Key, m *wire.CastPush) {
 	}
 }
 
-// castLater keeps a cast until the session takes frames again. Of those with the same sender and key the latest is left.
+// castLater keeps a cast until the session takes frames again. Of those with the same sender and key the latest is
+// left.
 func (h *hub) castLater(s *socket, m *wire.CastPush) {
 	late := slices.DeleteFunc(h.late[s], func(old *wire.CastPush) bool {
 		return m.Key != "" && m.To+old.To == "" && old.Key == m.Key && old.From == m.From && old.Room == m.Room

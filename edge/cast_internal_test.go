@@ -8,12 +8,14 @@ import (
 	"muster/clients/wire"
 )
 
-// Of what waits for a session that does not keep up the latest of each sender and key is left, and never more than maxLate.
+// Of what waits for a session that does not keep up the latest of each sender and key is left, and never more than
+// maxLate.
 func TestLateCasts(t *testing.T) {
 	h, s := &hub{late: map[*socket][]*wire.CastPush{}}, &socket{}
 	s.out.hold = true
 	for i, m := range []*wire.CastPush{
-		{From: "ann", Key: "cursor"}, {From: "bob", Key: "cursor"}, {From: "ann", Key: "pen"}, {From: "ann", Key: "cursor"},
+		{From: "ann", Key: "cursor"}, {From: "bob", Key: "cursor"}, {From: "ann", Key: "pen"},
+		{From: "ann", Key: "cursor"},
 		{From: "ann"}, {From: "ann"}, {From: "ann", Key: "cursor", To: "eve"}, {From: "ann", Key: "cursor", To: "eve"},
 	} {
 		m.Body = fmt.Sprint(i)

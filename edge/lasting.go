@@ -73,8 +73,9 @@ func (h *hub) batch(key presence.Key, m *link.RoomSaid, entries []*wire.RoomMess
 	}
 }
 
-// sayAll passes on what rooms have said since the last time: of each room one frame, made once, whatever has come together.
-// Much of a busy hub's time is the kernel's for each frame, so that more comes together the less time is left.
+// sayAll passes on what rooms have said since the last time: of each room one frame, made once, whatever has come
+// together. Much of a busy hub's time is the kernel's for each frame, so that more comes together the less time is
+// left.
 func (h *hub) sayAll() {
 	for key := range h.batches {
 		h.say(key)
@@ -148,7 +149,8 @@ func (h *hub) tellOfRoom(key presence.Key, s *socket, cast *broadcast) {
 	}
 }
 
-// fallBehind notes that a session has missed something of a room. It is told so when it takes frames, and reads the log.
+// fallBehind notes that a session has missed something of a room. It is told so when it takes frames, and reads the
+// log.
 func (h *hub) fallBehind(key presence.Key, s *socket) {
 	if s.phase() >= closing {
 		return

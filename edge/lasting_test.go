@@ -16,7 +16,8 @@ func TestClientRooms(t *testing.T) {
 		token   string
 		code    wire.Code
 	}{
-		{false, "u", wire.CodePermissionDenied}, {false, "u|caps=*,room.*", wire.CodePermissionDenied}, {false, "u|caps=room.create", 0},
+		{false, "u", wire.CodePermissionDenied}, {false, "u|caps=*,room.*", wire.CodePermissionDenied},
+		{false, "u|caps=room.create", 0},
 		{true, "u", 0}, {true, "u|caps=*", wire.CodePermissionDenied},
 	} {
 		w := newWorld(t, func(cfg *edge.Config) { cfg.ClientRooms = c.allowed })
@@ -29,7 +30,8 @@ func TestClientRooms(t *testing.T) {
 	}
 }
 
-// Who is removed is out at once, in whatever way it was there: others see it leave, and it hears nothing of what follows.
+// Who is removed is out at once, in whatever way it was there: others see it leave, and it hears nothing of what
+// follows.
 func TestRemovedIsOut(t *testing.T) {
 	for _, how := range []*wire.RoomEnter{{}, {SubscribeOnly: true}, {EnterOnly: true}} {
 		w := newWorld(t, func(cfg *edge.Config) { cfg.ClientRooms = true })
@@ -43,11 +45,17 @@ func TestRemovedIsOut(t *testing.T) {
 			t.Fatal(e)
 		}
 		ann.reply(ann.send(&wire.Command{Method: &wire.Command_RoomEnter{RoomEnter: &wire.RoomEnter{Room: room}}}))
-		ann.reply(ann.send(&wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: &wire.RoomRemove{Room: room, Users: []string{"bob"}}}}))
+		ann.reply(ann.send(&wire.Command{
+			Method: &wire.Command_RoomRemove{RoomRemove: &wire.RoomRemove{Room: room, Users: []string{"bob"}}},
+		}))
 		if !how.SubscribeOnly {
-			ann.push(func(p *wire.Push) bool { return len(p.GetRoom().GetLeave()) > 0 && p.Room.Leave[0].User == "bob" })
+			ann.push(func(p *wire.Push) bool {
+				return len(p.GetRoom().GetLeave()) > 0 && p.Room.Leave[0].User == "bob"
+			})
 		}
-		ann.reply(ann.send(&wire.Command{Method: &wire.Command_Send{Send: &wire.Send{Room: room, ClientId: clientID(t), Body: `"secret"`}}}))
+		ann.reply(ann.send(&wire.Command{
+			Method: &wire.Command_Send{Send: &wire.Send{Room: room, ClientId: clientID(t), Body: `"secret"`}},
+		}))
 		again := bob.send(enter) // is answered after what the room had to say to this edge
 		for r := bob.next(); ; r = bob.next() {
 			for _, m := range r.GetPush().GetMessages() {
@@ -74,7 +82,9 @@ func TestSlowModeSaysWhen(t *testing.T) {
 		Kind: "team", ClientId: clientID(t), Members: []string{"bob"}, Settings: &wire.RoomSettings{SlowMs: &slow},
 	}}})).GetRoomCreate().GetRoom()
 	write := func() *wire.Error {
-		return bob.reply(bob.send(&wire.Command{Method: &wire.Command_Send{Send: &wire.Send{Room: room, ClientId: clientID(t), Body: `1`}}})).GetError()
+		return bob.reply(bob.send(&wire.Command{
+			Method: &wire.Command_Send{Send: &wire.Send{Room: room, ClientId: clientID(t), Body: `1`}},
+		})).GetError()
 	}
 	if e := write(); e != nil {
 		t.Fatal(e)

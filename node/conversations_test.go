@@ -32,7 +32,8 @@ func dialRaw(t *testing.T, n *node.Node, user, device string) *raw {
 	t.Cleanup(func() { ws.CloseNow() })
 	r := &raw{t, ws}
 	ws.SetReadLimit(wire.MaxReply)
-	r.say(`{"id":1,"connect":{"token":"` + must(n.Token(user)) + `","device_id":"` + device + `","conversations":true}}`)
+	r.say(`{"id":1,"connect":{"token":"` + must(n.Token(user)) + `","device_id":"` + device +
+		`","conversations":true}}`)
 	return r
 }
 
@@ -118,7 +119,8 @@ func TestListedConversations(t *testing.T) {
 		t.Errorf("%+v", left)
 	}
 	hidden := true
-	if err := bob.ChangeConversation(t.Context(), list[1].Room, muster.ConversationChange{Hidden: &hidden}); err != nil {
+	if err := bob.ChangeConversation(t.Context(), list[1].Room,
+		muster.ConversationChange{Hidden: &hidden}); err != nil {
 		t.Fatal(err)
 	}
 	if list = must(bob.Conversations(t.Context())); list[0].Unread != 0 || !list[1].Hidden || list[2].Hidden {
@@ -126,7 +128,8 @@ func TestListedConversations(t *testing.T) {
 	}
 }
 
-// Who does not read for a while is not sent all that is said meanwhile, but told how far the room is, and stays connected.
+// Who does not read for a while is not sent all that is said meanwhile, but told how far the room is, and stays
+// connected.
 func TestStalledFollower(t *testing.T) {
 	n := start(t, node.Config{})
 	const messages, writers = 700, 50 // more than the kernel takes
@@ -134,7 +137,9 @@ func TestStalledFollower(t *testing.T) {
 	for i := range writers {
 		crowd = append(crowd, fmt.Sprint("u", i))
 	}
-	room := must(connect(t, n, "ann", muster.Options{}).CreateRoom(t.Context(), muster.NewRoom{Kind: "team", Members: crowd}))
+	room := must(connect(t, n, "ann", muster.Options{}).CreateRoom(t.Context(), muster.NewRoom{
+		Kind: "team", Members: crowd,
+	}))
 	bob := dialRaw(t, n, "bob", "phone")
 	bob.until(`"connect"`, room)
 	body := strings.Repeat("x", 15<<10)
@@ -163,7 +168,8 @@ func TestDirectRoom(t *testing.T) {
 	ann, bob := dialRaw(t, n, "ann", "phone"), dialRaw(t, n, "bob", "phone")
 	ann.say(`{"id":2,"send":{"user":"bob","client_id":"` + newID() + `","body":"hi"}}`)
 	ann.until(`"id":2`, `"offset":2`)
-	bob.until(`"conversations"`, `"user":"ann"`, `"unread":1`) // the message may have come before bob could be told of it
+	// the message may have come before bob could be told of it
+	bob.until(`"conversations"`, `"user":"ann"`, `"unread":1`)
 	bob.say(`{"id":2,"block":{"add":["ann"]}}`)
 	bob.until(`"id":2`)
 	bob.say(`{"id":3,"history":{"user":"ann"}}`)

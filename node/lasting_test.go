@@ -56,7 +56,8 @@ func TestRoomOutlivesItsNode(t *testing.T) {
 	}
 }
 
-// Whoever reads along goes on where it was when its edge dies, which may lead the room, too: once, in order and without a hole.
+// Whoever reads along goes on where it was when its edge dies, which may lead the room, too: once, in order and without
+// a hole.
 func TestReaderOutlivesItsEdge(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -72,7 +73,8 @@ func TestReaderOutlivesItsEdge(t *testing.T) {
 		return new(net.Dialer).DialContext(ctx, "tcp", edge.Load().Addr().String())
 	}}
 	bob := must(muster.Dial(ctx, "ws://balancer.test", muster.Options{
-		Token: must(nodes[2].Token("bob")), HTTPClient: &http.Client{Transport: toEdge}, Rooms: []muster.RoomOptions{{Room: id}},
+		Token: must(nodes[2].Token("bob")), HTTPClient: &http.Client{Transport: toEdge},
+		Rooms: []muster.RoomOptions{{Room: id}},
 	}))
 	defer bob.Close()
 	const messages = 120
@@ -192,7 +194,8 @@ func wholeLog(ctx context.Context, t *testing.T, c *muster.Client, room string) 
 	return said
 }
 
-// Whoever follows a room hears of all that is said there, or that there is more, when cores die and nobody writes again.
+// Whoever follows a room hears of all that is said there, or that there is more, when cores die and nobody writes
+// again.
 func TestFollowerHearsOfAll(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -239,7 +242,8 @@ func TestModeration(t *testing.T) {
 		t.Fatal(r, err)
 	}
 	for m, err := range ann.Asking(ctx, id) {
-		err = errors.Join(err, ann.AddMembers(ctx, id, "", m.User), ann.MuteMembers(ctx, id, time.Now().Add(time.Hour), m.User))
+		err = errors.Join(err, ann.AddMembers(ctx, id, "", m.User),
+			ann.MuteMembers(ctx, id, time.Now().Add(time.Hour), m.User))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -247,7 +251,8 @@ func TestModeration(t *testing.T) {
 	if _, err := zoe.Send(ctx, id, "hi"); !errors.Is(err, &muster.Error{Code: wire.CodePermissionDenied}) {
 		t.Error("who is muted writes:", err)
 	}
-	for _, wrong := range []string{"join=ask", "club:join=all", "club:jion=ask", "club:slow_ms=x", "direct:enter=everyone"} {
+	for _, wrong := range []string{"join=ask", "club:join=all", "club:jion=ask", "club:slow_ms=x",
+		"direct:enter=everyone"} {
 		if err := (&node.Config{RoomDefaults: []string{wrong}}).Check(); !strings.Contains(fmt.Sprint(err), wrong) {
 			t.Errorf("%s: %v", wrong, err)
 		}

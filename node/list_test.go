@@ -29,7 +29,8 @@ func listedAs(t *testing.T, c *muster.Client, want string) {
 
 func standing(all []muster.Conversation) (s string) {
 	for _, c := range all {
-		s += fmt.Sprintf("[%s %d/%d %d+%d %s:%s hidden:%t]", c.User, c.Read, c.Head, c.Unread, c.Mentions, c.Last.From, c.Last.Preview, c.Hidden)
+		s += fmt.Sprintf("[%s %d/%d %d+%d %s:%s hidden:%t]", c.User, c.Read, c.Head, c.Unread, c.Mentions, c.Last.From,
+			c.Last.Preview, c.Hidden)
 	}
 	return s
 }
@@ -37,7 +38,9 @@ func standing(all []muster.Conversation) (s string) {
 // The list of the Go client follows what is said, read and set anywhere.
 func TestConversationList(t *testing.T) {
 	n := start(t, node.Config{})
-	ann, bob := connect(t, n, "ann", muster.Options{Conversations: true}), connect(t, n, "bob", muster.Options{Conversations: true})
+	ann, bob := connect(t, n, "ann", muster.Options{
+		Conversations: true,
+	}), connect(t, n, "bob", muster.Options{Conversations: true})
 	phone := connect(t, n, "bob", muster.Options{})
 	room := must(ann.CreateRoom(t.Context(), muster.NewRoom{Kind: "team", Members: []string{"bob"}}))
 	listedAs(t, bob, "[ 1/1 0+0 : hidden:false]")
@@ -71,7 +74,8 @@ func TestConversationList(t *testing.T) {
 	listedAs(t, ann, "[ 1/5 0+0 ann: hidden:false][bob 1/2 0+0 ann:three hidden:false]")
 }
 
-// A bot hears what is said in all of its rooms, also in those that are new, and goes on where it was when it comes back.
+// A bot hears what is said in all of its rooms, also in those that are new, and goes on where it was when it comes
+// back.
 func TestBotHearsAll(t *testing.T) {
 	n := start(t, node.Config{})
 	ann := connect(t, n, "ann", muster.Options{})

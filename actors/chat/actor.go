@@ -8,8 +8,8 @@ import (
 	"muster/clients/wire"
 )
 
-// Actor is the core of an actor that is shown its rows: a room that lasts, or a list of conversations. It is not safe for concurrent
-// use.
+// Actor is the core of an actor that is shown its rows: a room that lasts, or a list of conversations. It is not safe
+// for concurrent use.
 type Actor interface {
 	// Step does what is asked at time now. It never blocks, and equal inputs give equal outputs.
 	Step(now time.Time, in *Input, rows core.Rows) Output
@@ -53,8 +53,8 @@ type Tell struct {
 	What *Told
 }
 
-// Output is what the caller must do: make Puts durable, all or none, with Tells, then tell those who are there of Said, and the user
-// alone of Alone and Joined, then answer. Puts are to be encoded before the next step.
+// Output is what the caller must do: make Puts durable, all or none, with Tells, then tell those who are there of Said,
+// and the user alone of Alone and Joined, then answer. Puts are to be encoded before the next step.
 type Output struct {
 	Puts   []core.Put
 	Tells  []Tell

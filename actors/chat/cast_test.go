@@ -14,7 +14,8 @@ func TestCast(t *testing.T) {
 	cast := func(user string) Output {
 		return w.ask(user, &wire.Command{Method: &wire.Command_Cast{Cast: &wire.Cast{Key: "cursor", Body: "1"}}})
 	}
-	if out := cast("bob"); out.Cast.Cast[0].From != "bob" || out.Cast.Cast[0].Room != "team:a" || out.Reply.Code != core.OK || len(out.Puts)+len(out.Said) != 0 {
+	if out := cast("bob"); out.Cast.Cast[0].From != "bob" || out.Cast.Cast[0].Room != "team:a" ||
+		out.Reply.Code != core.OK || len(out.Puts)+len(out.Said) != 0 {
 		t.Errorf("%v", out)
 	}
 	if out := cast("zoe"); out.Cast != nil || out.Reply.Code != core.NotFound {

@@ -73,8 +73,8 @@ func (s *step) noMessage(field string) Reply {
 	return refuse(core.NotFound, "%s: there is no such message", field)
 }
 
-// change stores a message as m says that it is from now on, and appends the entry that leads to it. If the other one in a room for two
-// does not want to hear its author, the message stays as it is there, and the entry has the text.
+// change stores a message as m says that it is from now on, and appends the entry that leads to it. If the other one in
+// a room for two does not want to hear its author, the message stays as it is there, and the entry has the text.
 func (s *step) change(of *Entry, by *Member, m *wire.RoomMessage) Reply {
 	blocked, wait := s.unheard(by)
 	if wait {

@@ -9,7 +9,9 @@ import (
 )
 
 func (w *world) edit(user, id string, offset uint64, body string) Output {
-	return w.ask(user, &wire.Command{Method: &wire.Command_Edit{Edit: &wire.Edit{ClientId: id, Offset: offset, Body: body}}})
+	return w.ask(user, &wire.Command{
+		Method: &wire.Command_Edit{Edit: &wire.Edit{ClientId: id, Offset: offset, Body: body}},
+	})
 }
 
 func (w *world) delete(user string, offset uint64) Output {
@@ -44,10 +46,12 @@ func TestEditAndDelete(t *testing.T) {
 		}
 	}
 	last := uint64(3)
-	if after := w.history("eve", &wire.History{After: &last}).Messages; len(after) != 2 || after[0].Edits != 2 || after[1].Edits != 3 {
+	if after := w.history("eve", &wire.History{After: &last}).Messages; len(after) != 2 || after[0].Edits != 2 ||
+		after[1].Edits != 3 {
 		t.Errorf("after 3: %v", after)
 	}
-	if r := w.send("bob", "4", `"three"`); r.Wire.GetSend().GetOffset() != 6 || w.history("eve", &wire.History{}).Messages[5].Count != 3 {
+	if r := w.send("bob", "4", `"three"`); r.Wire.GetSend().GetOffset() != 6 ||
+		w.history("eve", &wire.History{}).Messages[5].Count != 3 {
 		t.Error("what was deleted is not counted")
 	}
 }
@@ -61,16 +65,19 @@ func TestEditOfTheBlocked(t *testing.T) {
 		{Row: memberRow("ann"), Value: &Member{Role: uint32(Ordinary), Other: "bob", Asked: true, Blocks: true}},
 		{Row: memberRow("bob"), Value: &Member{Role: uint32(Ordinary), Other: "ann", Asked: true}},
 	})
-	if out := w.edit("bob", "2", 2, `"two"`); out.Reply.Code != core.OK || out.Said[0].Body != "" || out.Alone.Messages[0].Body != `"two"` {
+	if out := w.edit("bob", "2", 2, `"two"`); out.Reply.Code != core.OK || out.Said[0].Body != "" ||
+		out.Alone.Messages[0].Body != `"two"` {
 		t.Errorf("%v", out)
 	}
 	for user, edited := range map[string]string{"ann": "", "bob": `"two"`} {
-		if m := w.history(user, &wire.History{}).Messages; m[1].Body != `"one"` || m[2].Body != edited || (m[2].Edits != 0) != (edited != "") {
+		if m := w.history(user, &wire.History{}).Messages; m[1].Body != `"one"` || m[2].Body != edited ||
+			(m[2].Edits != 0) != (edited != "") {
 			t.Errorf("%s sees %v", user, m)
 		}
 	}
 	w.delete("bob", 2)
-	if m := w.history("ann", &wire.History{}).Messages; !m[1].Deleted || m[1].Body != "" || m[3].Edits != 2 || !m[3].Deleted {
+	if m := w.history("ann", &wire.History{}).Messages; !m[1].Deleted || m[1].Body != "" || m[3].Edits != 2 ||
+		!m[3].Deleted {
 		t.Errorf("after the deletion: %v", m)
 	}
 }
@@ -86,15 +93,19 @@ func TestWhoChangesMessages(t *testing.T) {
 		edit   core.Code
 		delete core.Code
 	}{
-		{"zoe", 2, core.NotFound, core.NotFound}, {"eve", 2, core.Denied, core.Denied}, {"bob", 1, core.NotFound, core.NotFound},
-		{"bob", 3, core.NotFound, core.NotFound}, {"bob", 9, core.NotFound, core.NotFound}, {"bob", 2, core.OK, core.OK},
+		{"zoe", 2, core.NotFound, core.NotFound}, {"eve", 2, core.Denied, core.Denied},
+		{"bob", 1, core.NotFound, core.NotFound},
+		{"bob", 3, core.NotFound, core.NotFound}, {"bob", 9, core.NotFound, core.NotFound},
+		{"bob", 2, core.OK, core.OK},
 		{"ann", 2, core.Denied, core.OK}, {"bob", 2, core.Ended, core.OK}, {"", 2, core.Ended, core.OK},
 	} {
 		w.now = w.now.Add(time.Second)
-		if out := w.edit(c.user, "3", c.offset, `"three"`); out.Reply.Code != c.edit || out.Reply.Code != core.OK && len(out.Puts) != 0 {
+		if out := w.edit(c.user, "3", c.offset, `"three"`); out.Reply.Code != c.edit ||
+			out.Reply.Code != core.OK && len(out.Puts) != 0 {
 			t.Errorf("%s edits %d: %v", c.user, c.offset, out.Reply)
 		}
-		if out := w.delete(c.user, c.offset); out.Reply.Code != c.delete || out.Reply.Code != core.OK && len(out.Puts) != 0 {
+		if out := w.delete(c.user, c.offset); out.Reply.Code != c.delete ||
+			out.Reply.Code != core.OK && len(out.Puts) != 0 {
 			t.Errorf("%s deletes %d: %v", c.user, c.offset, out.Reply)
 		}
 	}

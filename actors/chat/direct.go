@@ -7,8 +7,8 @@ import (
 	"muster/clients/wire"
 )
 
-// Rooms of two. Who has blocked the other must not notice what that one writes, and that one must not notice that it is blocked. So a
-// room of two asks both users when it is made, and hears of later blocks.
+// Rooms of two. Who has blocked the other must not notice what that one writes, and that one must not notice that it is
+// blocked. So a room of two asks both users when it is made, and hears of later blocks.
 
 // two reports that a room is one that two users have for themselves. Its id follows from theirs.
 func (r *Room) two() bool { return strings.HasPrefix(r.id, wire.DirectKind+":") }

@@ -1,24 +1,25 @@
-// Package chat is the core of rooms that last. They are made, have members and a log, and outlive everybody who is there. It
-// decides and does no I/O: what a room does not hold in memory it is shown as rows, which are a part of its input, and what it
-// changes it returns as rows.
+// Package chat is the core of rooms that last. They are made, have members and a log, and outlive everybody who is
+// there. It decides and does no I/O: what a room does not hold in memory it is shown as rows, which are a part of its
+// input, and what it changes it returns as rows.
 //
 // Who is in such a room at the moment is a matter of package room, as for all others.
 //
 // # The log
 //
-// Offsets are dense: every change that members are told of is an entry, so whoever sees the last offset knows whether something was
-// missed. An entry says how many messages there have been up to it. That never falls, so what somebody has not read yet is the
-// difference of two such counts, less its own messages between them.
+// Offsets are dense: every change that members are told of is an entry, so whoever sees the last offset knows whether
+// something was missed. An entry says how many messages there have been up to it. That never falls, so what somebody
+// has not read yet is the difference of two such counts, less its own messages between them.
 //
 // A message is stored once, as it is now. An edit or a deletion is an entry that leads to it.
 //
-// The epoch of a log is a number that only rises: the time at which the room was made, and how often its shard has lost history.
+// The epoch of a log is a number that only rises: the time at which the room was made, and how often its shard has lost
+// history.
 //
 // # Conversations
 //
-// A List is which rooms a user belongs to, in the user's own shard, and how the user keeps each. How far it has read, and what that leaves
-// unread, stands in its row as a member, where what is said and what it has sent is counted, too. Rooms and lists tell each other of
-// memberships, blocks and erasures.
+// A List is which rooms a user belongs to, in the user's own shard, and how the user keeps each. How far it has read,
+// and what that leaves unread, stands in its row as a member, where what is said and what it has sent is counted, too.
+// Rooms and lists tell each other of memberships, blocks and erasures.
 //
 // # Files
 //

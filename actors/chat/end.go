@@ -10,7 +10,8 @@ import (
 	"muster/clients/wire"
 )
 
-// A room that has ended keeps its head alone, so that nobody makes another one under its id while what was sent to it may still come.
+// A room that has ended keeps its head alone, so that nobody makes another one under its id while what was sent to it
+// may still come.
 const takenFor = idAge + time.Hour
 
 // end ends the room, for good. Who asks again finds it ended.

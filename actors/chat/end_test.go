@@ -14,17 +14,22 @@ func (w *world) end(user string) Output {
 	return w.ask(user, &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{}}})
 }
 
-// Who belonged to a room that ends, or has written there, is told, and nothing is left of it. Its id is free after 25 hours, and what comes late finds no other room.
+// Who belonged to a room that ends, or has written there, is told, and nothing is left of it. Its id is free after 25
+// hours, and what comes late finds no other room.
 func TestEnd(t *testing.T) {
 	w := newWorld(t)
 	w.create("bob", "max")
 	w.add("ann", "moderator", "max")
-	w.set("ann", &wire.RoomSet{Settings: &wire.RoomSettings{Send: "everyone"}, Document: &wire.RoomDocument{Public: `{}`}})
+	w.set("ann", &wire.RoomSet{
+		Settings: &wire.RoomSettings{Send: "everyone"}, Document: &wire.RoomDocument{Public: `{}`},
+	})
 	for i := range 2 * tellAtOnce {
 		w.add("ann", "", fmt.Sprint("u", i))
 	}
 	w.quit("bob")
-	late := &Input{User: "zoe", Wire: &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: `1`}}}}
+	late := &Input{
+		User: "zoe", Wire: &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: `1`}}},
+	}
 	copy(late.ID[:], idAt(w.now, "1"))
 	w.step(late)
 	for user, want := range map[string]core.Code{"max": core.Denied, "u1": core.Denied, "bob": core.NotFound} {
@@ -59,7 +64,8 @@ func TestEnd(t *testing.T) {
 	}
 	w.pass(24 * time.Hour)
 	for what, r := range map[string]Reply{
-		"made": w.create().Reply, "joined": w.join("bob"), "written to": w.step(late).Reply, "added to": w.add("", "", "bob"),
+		"made": w.create().Reply, "joined": w.join("bob"), "written to": w.step(late).Reply,
+		"added to": w.add("", "", "bob"),
 	} {
 		if r.Code != core.Ended {
 			t.Errorf("a room that has ended is %s: %v", what, r)

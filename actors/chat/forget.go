@@ -61,8 +61,8 @@ func (s *step) leaveUnnamed(user string, m *Member) {
 	}
 }
 
-// follow visits the entries of a chain from the one at on, at most as many as are left. change tells the one before. at is 0 when all that
-// are kept were visited.
+// follow visits the entries of a chain from the one at on, at most as many as are left. change tells the one before. at
+// is 0 when all that are kept were visited.
 func follow(at *uint64, left *int, rows core.Rows, change func(*Entry) (before uint64)) {
 	for ; *at != 0 && *left > 0; *left-- {
 		e := &Entry{}

@@ -24,7 +24,9 @@ func TestErasedAuthor(t *testing.T) {
 	}
 	rounds, entries := 0, 0
 	for again := true; again; rounds++ {
-		out := Restore("team:a", w.rows, 1).Step(w.now, &Input{From: "bob", Told: &Told{What: &Told_Erased{Erased: true}, Bodies: true}}, w.rows)
+		out := Restore("team:a", w.rows, 1).Step(w.now, &Input{
+			From: "bob", Told: &Told{What: &Told_Erased{Erased: true}, Bodies: true},
+		}, w.rows)
 		w.rows.Put(out.Puts)
 		entries += len(out.Said)
 		again = out.Again
@@ -34,7 +36,8 @@ func TestErasedAuthor(t *testing.T) {
 		if at.Kind == OfEntry && strings.Contains(string(v), "by ann") {
 			ann++
 		}
-		if strings.Contains(string(v), "by bob") || at.Kind == OfMember && at.ID == "bob" || at.Kind == OfEntry && at.Offset > 1 && strings.Contains(string(v), "bob") {
+		if strings.Contains(string(v), "by bob") || at.Kind == OfMember && at.ID == "bob" ||
+			at.Kind == OfEntry && at.Offset > 1 && strings.Contains(string(v), "bob") {
 			left++
 		}
 	}
@@ -50,7 +53,9 @@ func TestErasedMember(t *testing.T) {
 	w.add("ann", "moderator", "bob")
 	w.add("bob", "", "dora", "emil")
 	w.send("bob", "1", `1`)
-	w.ask("bob", &wire.Command{Method: &wire.Command_RoomSet{RoomSet: &wire.RoomSet{Document: &wire.RoomDocument{Public: `{"name":"A"}`}}}})
+	w.ask("bob", &wire.Command{
+		Method: &wire.Command_RoomSet{RoomSet: &wire.RoomSet{Document: &wire.RoomDocument{Public: `{"name":"A"}`}}},
+	})
 	w.remove("bob", false, "emil")
 	w.remove("ann", true, "bob")
 	w.add("ann", "", "bob", "emil")
@@ -59,7 +64,8 @@ func TestErasedMember(t *testing.T) {
 		w.erase(user)
 	}
 	var told []string
-	for _, m := range w.ask("ann", &wire.Command{Method: &wire.Command_History{History: &wire.History{}}}).Reply.Wire.GetHistory().Messages {
+	for _, m := range w.ask("ann",
+		&wire.Command{Method: &wire.Command_History{History: &wire.History{}}}).Reply.Wire.GetHistory().Messages {
 		for _, c := range m.Members {
 			told = append(told, m.From+" "+c.User+" "+c.Role)
 		}
@@ -69,13 +75,15 @@ func TestErasedMember(t *testing.T) {
 	}
 }
 
-// The same after whatever members and strangers have done, while old entries go, and also for those who came back after an erasure.
+// The same after whatever members and strangers have done, while old entries go, and also for those who came back after
+// an erasure.
 func TestErasedAfterAnything(t *testing.T) {
 	users, hour := []string{"ann", "bob", "carl", "dora", "emil"}, uint64(time.Hour.Milliseconds())
 	for seed := range uint64(300) {
 		r, w := rand.New(rand.NewPCG(seed, 0)), newWorld(t)
 		w.ask("ann", &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{
-			Kind: "team", Members: users[1:3], Settings: &wire.RoomSettings{Join: "everyone", Send: "everyone", KeepMs: &hour},
+			Kind: "team", Members: users[1:3],
+			Settings: &wire.RoomSettings{Join: "everyone", Send: "everyone", KeepMs: &hour},
 		}}})
 		for n := range 80 {
 			by, of := users[r.IntN(len(users))], users[r.IntN(len(users))]
@@ -90,11 +98,14 @@ func TestErasedAfterAnything(t *testing.T) {
 			case 3:
 				w.remove([]string{by, ""}[r.IntN(2)], r.IntN(2) == 0, of)
 			case 4:
-				w.ask(by, &wire.Command{Method: &wire.Command_RoomSet{RoomSet: &wire.RoomSet{Document: &wire.RoomDocument{Public: `{"n":1}`}}}})
+				w.ask(by, &wire.Command{Method: &wire.Command_RoomSet{
+					RoomSet: &wire.RoomSet{Document: &wire.RoomDocument{Public: `{"n":1}`}},
+				}})
 			case 5:
 				w.erase(of)
 			case 6:
-				if r.IntN(4) == 0 && w.end("").Reply.Code == core.OK { // another room under its id, in which nobody may be named of old
+				// another room under its id, in which nobody may be named of old
+				if r.IntN(4) == 0 && w.end("").Reply.Code == core.OK {
 					w.pass(26 * time.Hour)
 					w.create(users[1:3]...)
 				}
@@ -131,7 +142,9 @@ func TestErasedHiddenAuthor(t *testing.T) {
 		return out
 	}
 	send := func(name, text string) Output {
-		in := &Input{User: "ann", Wire: &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{User: "bob", ClientId: name, Body: text}}}}
+		in := &Input{User: "ann", Wire: &wire.Command{
+			Method: &wire.Command_Send{Send: &wire.Send{User: "bob", ClientId: name, Body: text}},
+		}}
 		copy(in.ID[:], idAt(now, name))
 		return step(in)
 	}
@@ -140,11 +153,14 @@ func TestErasedHiddenAuthor(t *testing.T) {
 	}
 	step(&Input{From: "ann", Told: &Told{What: &Told_Blocks{}}})
 	step(&Input{From: "bob", Told: &Told{What: &Told_Blocks{Blocks: true}}})
-	if out := send("1", `"hi"`); out.Reply.Code != core.OK || out.Said[0].Body != "" || out.Alone.Messages[0].Body != `"hi"` {
+	if out := send("1", `"hi"`); out.Reply.Code != core.OK || out.Said[0].Body != "" ||
+		out.Alone.Messages[0].Body != `"hi"` {
 		t.Fatalf("a message to whom has blocked its author: %+v", out)
 	}
 	step(&Input{From: "ann", Told: &Told{What: &Told_Erased{Erased: true}}})
-	page := step(&Input{User: "bob", Wire: &wire.Command{Method: &wire.Command_History{History: &wire.History{}}}}).Reply.Wire.GetHistory()
+	page := step(&Input{
+		User: "bob", Wire: &wire.Command{Method: &wire.Command_History{History: &wire.History{}}},
+	}).Reply.Wire.GetHistory()
 	for _, m := range page.GetMessages() {
 		if m.Body != "" || m.From == "ann" {
 			t.Errorf("bob sees %v", m)

@@ -50,7 +50,9 @@ func withAgenda(now time.Time, rows core.Rows, out *Output, step func(*agenda) R
 
 // next sorts the messages, and is when the first is due; 0: none is.
 func (a *agenda) next() int64 {
-	slices.SortStableFunc(a.messages, func(x, y *Later) int { return cmp.Compare(x.Message.Send.Due, y.Message.Send.Due) })
+	slices.SortStableFunc(a.messages, func(x, y *Later) int {
+		return cmp.Compare(x.Message.Send.Due, y.Message.Send.Due)
+	})
 	for _, l := range a.messages {
 		if l.Message.Failed == "" {
 			return int64(l.Message.Send.Due)
@@ -96,7 +98,9 @@ func (a *agenda) schedule(in *Input, m *wire.Send) Reply {
 		a.out.Puts = append(a.out.Puts, core.Put{Row: sentRow("", in.ID), Value: sent})
 		a.add(&Later{Message: &wire.ScheduledMessage{Send: m}, Backend: in.Backend})
 	}
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_Send{Send: &wire.SendReply{ClientId: m.ClientId, At: uint64(sent.At)}}}}
+	return Reply{
+		Wire: &wire.Reply{Body: &wire.Reply_Send{Send: &wire.SendReply{ClientId: m.ClientId, At: uint64(sent.At)}}},
+	}
 }
 
 // scheduled changes a message, if one is named, and lists them.

@@ -9,7 +9,8 @@ import (
 	"muster/clients/wire"
 )
 
-// List is the list of a user's conversations: which rooms that last it belongs to, and how it keeps them. How they stand is known there.
+// List is the list of a user's conversations: which rooms that last it belongs to, and how it keeps them. How they
+// stand is known there.
 type List struct {
 	user string
 	idle
@@ -44,7 +45,9 @@ func (l *List) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 	l.use(now, in)
 	switch m := in.Wire.GetMethod().(type) {
 	case *wire.Command_Conversations:
-		out.Reply.Wire = &wire.Reply{Body: &wire.Reply_Conversations{Conversations: &wire.ConversationsReply{Conversations: l.all(rows)}}}
+		out.Reply.Wire = &wire.Reply{
+			Body: &wire.Reply_Conversations{Conversations: &wire.ConversationsReply{Conversations: l.all(rows)}},
+		}
 	case *wire.Command_Conversation:
 		out.Reply = l.set(m.Conversation, rows, &out)
 	case *wire.Command_Send:
@@ -75,7 +78,8 @@ func (k *Kept) conversation(room string) *wire.Conversation {
 	return &wire.Conversation{Room: room, Settings: k.Settings}
 }
 
-// told takes what a room says: the user belongs to it, or does no longer. A room of two is answered whether the user has blocked the other.
+// told takes what a room says: the user belongs to it, or does no longer. A room of two is answered whether the user
+// has blocked the other.
 func (l *List) told(now time.Time, in *Input, rows core.Rows, out *Output) Reply {
 	w, ok := in.Told.GetWhat().(*Told_Member)
 	switch {

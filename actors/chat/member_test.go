@@ -26,7 +26,9 @@ func TestWhoChangesMembers(t *testing.T) {
 		{"a stranger adds", func(w *world) Reply { return w.add("zoe", "", "zoe") }, core.NotFound},
 		{"a member removes", func(w *world) Reply { return w.remove("mia", false, "mia") }, core.Denied},
 		{"a moderator removes a member", func(w *world) Reply { return w.remove("max", false, "mia") }, core.OK},
-		{"a moderator removes a moderator", func(w *world) Reply { return w.remove("max", false, "mia", "moe") }, core.Denied},
+		{"a moderator removes a moderator", func(w *world) Reply {
+			return w.remove("max", false, "mia", "moe")
+		}, core.Denied},
 		{"a moderator bans the owner", func(w *world) Reply { return w.remove("max", true, "ann") }, core.Denied},
 		{"the owner removes a moderator", func(w *world) Reply { return w.remove("ann", false, "max") }, core.OK},
 		{"the application removes the owner", func(w *world) Reply { return w.remove("", false, "ann") }, core.OK},
@@ -35,7 +37,9 @@ func TestWhoChangesMembers(t *testing.T) {
 		{"a stranger quits", func(w *world) Reply { return w.quit("zoe") }, core.NotFound},
 		{"a stranger joins", func(w *world) Reply { return w.join("zoe") }, core.NotFound},
 		{"a member sees who is banned", func(w *world) Reply {
-			return w.ask("mia", &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: &wire.RoomMembers{Banned: true}}}).Reply
+			return w.ask("mia", &wire.Command{
+				Method: &wire.Command_RoomMembers{RoomMembers: &wire.RoomMembers{Banned: true}},
+			}).Reply
 		}, core.Denied},
 	} {
 		w := newWorld(t)
@@ -71,18 +75,23 @@ func TestOneOwner(t *testing.T) {
 // Who is removed reads and writes nothing, and who is banned does not come back before the ban ends.
 func TestRemovedAndBanned(t *testing.T) {
 	w := newWorld(t)
-	open := &wire.RoomCreate{Kind: "team", Members: []string{"bob", "cat"}, Settings: &wire.RoomSettings{Join: "everyone"}}
+	open := &wire.RoomCreate{
+		Kind: "team", Members: []string{"bob", "cat"}, Settings: &wire.RoomSettings{Join: "everyone"},
+	}
 	w.ask("ann", &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: open}})
 	w.remove("ann", false, "bob")
 	until := uint64(w.now.Add(time.Hour).UnixMilli())
-	w.ask("ann", &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: &wire.RoomRemove{Users: []string{"cat", "zoe"}, Ban: true, Until: until}}})
+	w.ask("ann", &wire.Command{Method: &wire.Command_RoomRemove{
+		RoomRemove: &wire.RoomRemove{Users: []string{"cat", "zoe"}, Ban: true, Until: until},
+	}})
 	if w.send("bob", "1", `1`).Code != core.NotFound || w.history("bob", &wire.History{}) != nil {
 		t.Error("who was removed writes or reads")
 	}
 	if got := w.roles("ann", true); got != "cat: zoe:" {
 		t.Error("banned:", got)
 	}
-	if b, c, z := w.join("bob"), w.join("cat"), w.join("zoe"); b.Code != core.OK || c.Code != core.Denied || z.Code != core.Denied {
+	if b, c, z := w.join("bob"), w.join("cat"), w.join("zoe"); b.Code != core.OK || c.Code != core.Denied ||
+		z.Code != core.Denied {
 		t.Error("joined:", b, c, z)
 	}
 	w.remove("ann", false, "zoe") // ends the ban
@@ -118,7 +127,8 @@ func TestRoomOfTwoKeepsItsMembers(t *testing.T) {
 	w.id = wire.DirectRoom("ann", "bob")
 	w.ask("ann", &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{User: "bob", ClientId: "1", Body: `1`}}})
 	for what, r := range map[string]Reply{
-		"added": w.add("", "", "zoe"), "made owner": w.add("ann", "owner", "ann"), "removed": w.remove("", true, "bob"), "quit": w.quit("bob"),
+		"added": w.add("", "", "zoe"), "made owner": w.add("ann", "owner", "ann"), "removed": w.remove("", true, "bob"),
+		"quit": w.quit("bob"),
 		"joined": Restore(w.id, w.rows, 1).Step(w.now, &Input{User: "zoe", Backend: true, Wire: &wire.Command{
 			Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{}}}}, w.rows).Reply,
 	} {

@@ -19,10 +19,13 @@ func TestMentions(t *testing.T) {
 	w := newWorld(t)
 	w.create("bob", "eve")
 	w.mention("bob", "1", "eve", "zoe", "eve", "room", "ann")
-	if m := w.history("eve", &wire.History{}).Messages[1]; !slices.Equal(m.Mentions, []string{"eve", "room", "ann"}) || m.Preview != "one" {
+	if m := w.history("eve", &wire.History{}).Messages[1]; !slices.Equal(m.Mentions, []string{"eve", "room", "ann"}) ||
+		m.Preview != "one" {
 		t.Errorf("%v", m)
 	}
-	w.ask("bob", &wire.Command{Method: &wire.Command_Edit{Edit: &wire.Edit{ClientId: "2", Offset: 2, Body: "2", Preview: "two"}}})
+	w.ask("bob", &wire.Command{
+		Method: &wire.Command_Edit{Edit: &wire.Edit{ClientId: "2", Offset: 2, Body: "2", Preview: "two"}},
+	})
 	last := func() *wire.RoomMessage { return Restore("team:a", w.rows, 1).Conversation("eve", w.rows).Last }
 	if m := last(); m.Preview != "two" || m.Body != "" {
 		t.Errorf("the list shows %v", m)
@@ -43,7 +46,8 @@ func TestCountOfMentions(t *testing.T) {
 	}{{[]string{"room"}, 0, 1}, {[]string{"bob", "eve"}, 0, 2}, {[]string{"eve", "room"}, 0, 3}, {nil, 0, 3}} {
 		w.mention("bob", fmt.Sprint(id), c.of...)
 		room := Restore("team:a", w.rows, 1)
-		if bob, eve := room.Conversation("bob", w.rows).Mentions, room.Conversation("eve", w.rows).Mentions; bob != c.bob || eve != c.eve {
+		if bob, eve := room.Conversation("bob", w.rows).Mentions, room.Conversation("eve",
+			w.rows).Mentions; bob != c.bob || eve != c.eve {
 			t.Errorf("after %q: %d mention bob, who wrote them, and %d eve", c.of, bob, eve)
 		}
 	}

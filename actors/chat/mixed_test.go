@@ -34,7 +34,8 @@ func (m *mixed) command() (user, text string) {
 	all := []string{
 		hi, `"send":{"body":1,"open":true}`, fmt.Sprintf(`"send":{"body":1,"reply_to":%d,"read":%d}`, at, at),
 		fmt.Sprintf(`"append":{"offset":%d,"at":%d,"text":"%0600d","end":%v}`, at, len(m.texts[at]), m.last, yes),
-		fmt.Sprintf(`"react":{"offset":%d,"key":"x","end":%v}`, at, yes), fmt.Sprintf(`"react":{"offset":%d,"key":"x"}`, at),
+		fmt.Sprintf(`"react":{"offset":%d,"key":"x","end":%v}`, at, yes),
+		fmt.Sprintf(`"react":{"offset":%d,"key":"x"}`, at),
 		fmt.Sprintf(`"delete":{"offset":%d}`, at), fmt.Sprintf(`"read":{"offset":%d}`, at),
 		fmt.Sprintf(`"ack":{"rooms":[{"offset":%d}]}`, at), `"room.join":{}`, `"room.join":{}`, `"room.quit":{}`,
 		fmt.Sprintf(`"room.add":{"users":[%q]}`, other), fmt.Sprintf(`"room.remove":{"users":[%q]}`, other),
@@ -55,7 +56,8 @@ func (m *mixed) run(in *Input) Output {
 	out := m.take(m.room.Step(m.now, in, m.rows))
 	for _, user := range crowd {
 		now, was := m.room.Conversation(user, m.rows).Ticks, m.ticks[user]
-		if m.ticks[user] = now; now != nil && (now.Read < was.GetRead() || now.Delivered < max(now.Read, was.GetDelivered())) {
+		if m.ticks[user] = now; now != nil &&
+			(now.Read < was.GetRead() || now.Delivered < max(now.Read, was.GetDelivered())) {
 			m.t.Fatalf("the ticks of %s go from %v to %v", user, was, now)
 		}
 	}

@@ -55,8 +55,8 @@ func (s *step) readTo(by *Member, to uint64) bool {
 	return true
 }
 
-// noteMentions has those whom the last message mentions know where it is. What mentions all stands with its author, too: one that a member
-// finds in both places does not count.
+// noteMentions has those whom the last message mentions know where it is. What mentions all stands with its author,
+// too: one that a member finds in both places does not count.
 func (s *step) noteMentions(users []string, by *Member) {
 	if slices.Contains(users, everybody) {
 		s.head.Mentions, by.Mentions = latest(s.head.Mentions, s.head.Offset), latest(by.Mentions, s.head.Offset)

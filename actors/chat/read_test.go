@@ -10,7 +10,9 @@ import (
 
 func (w *world) read(user string, to uint64) *wire.Conversation {
 	w.t.Helper()
-	return w.ask(user, &wire.Command{Method: &wire.Command_Read{Read: &wire.Read{Room: "team:a", Offset: to}}}).Reply.Wire.GetRead()
+	return w.ask(user, &wire.Command{
+		Method: &wire.Command_Read{Read: &wire.Read{Room: "team:a", Offset: to}},
+	}).Reply.Wire.GetRead()
 }
 
 // What is unread is what others have said since, whoever read how far and wrote in between.
@@ -39,7 +41,8 @@ func TestUnread(t *testing.T) {
 				}
 			}
 			if c := w.read(user, to); c.Unread != want || c.Read != read[user] || c.Head != head {
-				t.Fatalf("seed %d, step %d: %s has read %d of %d and %d are unread, want %d and %d", seed, i, user, c.Read, c.Head, c.Unread, read[user], want)
+				t.Fatalf("seed %d, step %d: %s has read %d of %d and %d are unread, want %d and %d", seed, i, user,
+					c.Read, c.Head, c.Unread, read[user], want)
 			}
 		}
 	}

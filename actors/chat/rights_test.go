@@ -97,7 +97,8 @@ func TestFriendsJoin(t *testing.T) {
 }
 
 func TestWhoEnters(t *testing.T) {
-	for enter, want := range map[string]string{"members": "ann bob ", "moderators": "ann ", "everyone": "ann bob zoe "} {
+	for enter, want := range map[string]string{"members": "ann bob ", "moderators": "ann ",
+		"everyone": "ann bob zoe "} {
 		w, got := roomWith(t, `"send":"everyone","enter":"`+enter+`"`), ""
 		w.do("ann", `"room.remove":{"users":["eve"],"ban":true}`)
 		for _, user := range []string{"ann", "bob", "eve", "zoe"} {

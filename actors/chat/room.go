@@ -48,7 +48,8 @@ func (r *Room) made() bool { return r.head.Made != 0 }
 // Large reports that those who only follow the room are not sent each entry.
 func (r *Room) Large() bool { return r.head.Members > large }
 
-// Epoch names the log, of which there is another after some of its history was lost, or when the room was made anew. A later one is greater.
+// Epoch names the log, of which there is another after some of its history was lost, or when the room was made anew. A
+// later one is greater.
 func (r *Room) Epoch() uint64 { return uint64(r.head.Made)<<16 | r.head.Generation&0xffff }
 
 // Step does what a command asks at time now. It never blocks, and equal inputs give equal outputs.

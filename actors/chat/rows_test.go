@@ -83,16 +83,22 @@ func idAt(at time.Time, name string) []byte {
 }
 
 func (w *world) create(members ...string) Output {
-	return w.ask("ann", &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team", Members: members}}})
+	return w.ask("ann", &wire.Command{
+		Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team", Members: members}},
+	})
 }
 
 // add, remove, join and quit return what the room answers.
 func (w *world) add(by, role string, users ...string) Reply {
-	return w.ask(by, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: &wire.RoomAdd{Users: users, Role: role}}}).Reply
+	return w.ask(by, &wire.Command{
+		Method: &wire.Command_RoomAdd{RoomAdd: &wire.RoomAdd{Users: users, Role: role}},
+	}).Reply
 }
 
 func (w *world) remove(by string, ban bool, users ...string) Reply {
-	return w.ask(by, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: &wire.RoomRemove{Users: users, Ban: ban}}}).Reply
+	return w.ask(by, &wire.Command{
+		Method: &wire.Command_RoomRemove{RoomRemove: &wire.RoomRemove{Users: users, Ban: ban}},
+	}).Reply
 }
 
 func (w *world) join(user string) Reply {
@@ -117,7 +123,9 @@ func (w *world) roles(by string, banned bool) (all string) {
 }
 
 func (w *world) send(user, id, body string) Reply {
-	return w.ask(user, &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{Room: "team:a", ClientId: id, Body: body}}}).Reply
+	return w.ask(user, &wire.Command{
+		Method: &wire.Command_Send{Send: &wire.Send{Room: "team:a", ClientId: id, Body: body}},
+	}).Reply
 }
 
 func (w *world) history(user string, h *wire.History) *wire.HistoryReply {

@@ -73,7 +73,8 @@ func (s *step) post(m *wire.Send, by *Member) Reply {
 // everybody mentions all members.
 const everybody = "room"
 
-// mentioned is which of the users that a message mentions belong to the room. Others may have left while it was on its way.
+// mentioned is which of the users that a message mentions belong to the room. Others may have left while it was on its
+// way.
 func (s *step) mentioned(users []string) (members []string) {
 	for _, user := range users {
 		if !slices.Contains(members, user) && (user == everybody || s.member(user).role() != NoRole) {
@@ -101,7 +102,8 @@ func (s *step) again(clientID string) (Reply, bool) {
 	return Reply{}, false
 }
 
-// sign keeps the row of the caller, who writes an entry. The list of one who does not belong to the room learns of it: an erasure begins there.
+// sign keeps the row of the caller, who writes an entry. The list of one who does not belong to the room learns of it:
+// an erasure begins there.
 func (s *step) sign(by *Member) {
 	if s.in.User == "" {
 		return
@@ -112,8 +114,8 @@ func (s *step) sign(by *Member) {
 	s.put(memberRow(s.in.User), by)
 }
 
-// write appends an entry of whoever asks; nobody else sees it if it is hidden. The row of its author leads to it for good, and its client
-// id, if there is one, for a day.
+// write appends an entry of whoever asks; nobody else sees it if it is hidden. The row of its author leads to it for
+// good, and its client id, if there is one, for a day.
 func (s *step) write(m *wire.RoomMessage, by *Member, hidden bool) Reply {
 	s.sign(by)
 	if hidden {
@@ -145,7 +147,8 @@ func (s *step) maySend(m *wire.Send, by *Member) Reply {
 	}
 	if wait := by.At + int64(s.settings.GetSlowMs()) - s.now; wait > 0 && by.Sent > 0 && !s.may(by, Moderator) {
 		refused := refuse(core.Slow, "the next message may come in %d ms", wait)
-		refused.WaitMs = max(wait, 1000) // clients take less for a limit of the connection, which holds up all they send
+		// clients take less for a limit of the connection, which holds up all they send
+		refused.WaitMs = max(wait, 1000)
 		return refused
 	}
 	return Reply{}

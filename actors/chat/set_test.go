@@ -17,12 +17,18 @@ func (w *world) set(user string, m *wire.RoomSet) Output {
 func TestDocument(t *testing.T) {
 	w := newWorld(t)
 	w.create("bob")
-	all := &wire.RoomDocument{Public: `{"name":"a"}`, Members: `{"topic":"x","pins":[1]}`, Owner: `{"plan":1}`, Server: `{"crm":7}`}
-	if out := w.set("", &wire.RoomSet{Document: all}); out.Reply.Wire.GetRoomSet().GetDocument().GetServer() != `{"crm":7}` || out.Said[0].RoomChange.Document.Server != "" {
+	all := &wire.RoomDocument{
+		Public: `{"name":"a"}`, Members: `{"topic":"x","pins":[1]}`, Owner: `{"plan":1}`, Server: `{"crm":7}`,
+	}
+	if out := w.set("",
+		&wire.RoomSet{Document: all}); out.Reply.Wire.GetRoomSet().GetDocument().GetServer() != `{"crm":7}` ||
+		out.Said[0].RoomChange.Document.Server != "" {
 		t.Fatalf("the application: %+v", out)
 	}
 	get := func(user string) *wire.RoomState {
-		return w.ask(user, &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}}}).Reply.Wire.GetRoomGet()
+		return w.ask(user, &wire.Command{
+			Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}},
+		}).Reply.Wire.GetRoomGet()
 	}
 	if d := get("bob").Document; d.Public == "" || d.Members == "" || d.Owner != "" || d.Server != "" {
 		t.Errorf("a member sees %v", d)
@@ -38,16 +44,21 @@ func TestDocument(t *testing.T) {
 		}
 	}
 	ver := get("ann").Ver
-	first := w.set("ann", &wire.RoomSet{Document: &wire.RoomDocument{Members: `{"topic":null,"more":true}`}, IfVer: ver}).Reply
-	if d := first.Wire.GetRoomSet().GetDocument(); first.Code != core.OK || d.GetMembers() != `{"pins":[1],"more":true}` || d.GetServer() != "" {
+	first := w.set("ann", &wire.RoomSet{
+		Document: &wire.RoomDocument{Members: `{"topic":null,"more":true}`}, IfVer: ver,
+	}).Reply
+	if d := first.Wire.GetRoomSet().GetDocument(); first.Code != core.OK ||
+		d.GetMembers() != `{"pins":[1],"more":true}` || d.GetServer() != "" {
 		t.Errorf("patched: %v", first)
 	}
 	second := w.set("ann", &wire.RoomSet{Document: &wire.RoomDocument{Members: `{"more":false}`}, IfVer: ver})
-	if now := second.Reply.Wire.GetRoomSet(); second.Reply.Code != core.Conflict || len(second.Puts) != 0 || !strings.Contains(now.GetDocument().GetMembers(), "true") {
+	if now := second.Reply.Wire.GetRoomSet(); second.Reply.Code != core.Conflict || len(second.Puts) != 0 ||
+		!strings.Contains(now.GetDocument().GetMembers(), "true") {
 		t.Errorf("the second one: %v", second.Reply)
 	}
 	long := `{"x":"` + strings.Repeat("x", wire.MaxPublic) + `"}`
-	if out := w.set("ann", &wire.RoomSet{Document: &wire.RoomDocument{Public: long}}); out.Reply.Code != core.Limit || len(out.Puts) != 0 {
+	if out := w.set("ann", &wire.RoomSet{Document: &wire.RoomDocument{Public: long}}); out.Reply.Code != core.Limit ||
+		len(out.Puts) != 0 {
 		t.Errorf("too long: %v", out.Reply)
 	}
 }

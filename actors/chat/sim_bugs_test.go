@@ -24,12 +24,13 @@ var checkers = injected.Checkers{
 }
 
 func defect(name, by string, b bug) injected.Bug {
-	return injected.Bug{Name: name, In: "room", By: by, Within: 20, Sample: 50, Try: func(_ *testing.T, seed uint64) (checker, said string) {
-		if _, said := simulate(seed, b); said != "" {
-			return checkers.Of(said), said
-		}
-		return "", ""
-	}}
+	return injected.Bug{Name: name, In: "room", By: by, Within: 20, Sample: 50,
+		Try: func(_ *testing.T, seed uint64) (checker, said string) {
+			if _, said := simulate(seed, b); said != "" {
+				return checkers.Of(said), said
+			}
+			return "", ""
+		}}
 }
 
 // without loses the rows of a step that match.
@@ -76,10 +77,14 @@ var defects = []injected.Bug{
 			without(func(p core.Put) bool { return p.Kind == OfHead })(in, out)
 		}
 	}}),
-	defect("client ids are forgotten", "one offset per id", bug{shown: func(r core.Rows) core.Rows { return hiding{r, OfSent} }}),
+	defect("client ids are forgotten", "one offset per id", bug{shown: func(r core.Rows) core.Rows {
+		return hiding{r, OfSent}
+	}}),
 	defect("a message keeps its body when it is deleted", "pages", bug{out: func(in *Input, out *Output) {
 		if in.Wire.GetDelete() != nil {
-			without(func(p core.Put) bool { return p.Kind == OfEntry && p.Offset == in.Wire.GetDelete().Offset })(in, out)
+			without(func(p core.Put) bool {
+				return p.Kind == OfEntry && p.Offset == in.Wire.GetDelete().Offset
+			})(in, out)
 		}
 	}}),
 	defect("members are not told of deletions", "density", bug{out: func(in *Input, out *Output) {
@@ -94,18 +99,26 @@ var defects = []injected.Bug{
 	}}),
 	defect("a refused command uses up its client id", "refusals", bug{out: func(in *Input, out *Output) {
 		if out.Reply.Code != core.OK && in.ID != (ID{}) {
-			out.Puts = append(out.Puts, core.Put{Row: sentRow(in.User, in.ID), Value: &Sent{Offset: 1, Digest: in.Digest}})
+			out.Puts = append(out.Puts, core.Put{
+				Row: sentRow(in.User, in.ID), Value: &Sent{Offset: 1, Digest: in.Digest},
+			})
 		}
 	}}),
-	defect("the answer to a retry names the end of the log", "one offset per id", bug{out: func(in *Input, out *Output) {
-		if m := out.Reply.Wire.GetSend(); m != nil && len(out.Puts) == 0 {
-			out.Reply = Reply{Wire: &wire.Reply{Body: &wire.Reply_Send{Send: &wire.SendReply{Offset: m.Offset + 1}}}}
-		}
-	}}),
+	defect("the answer to a retry names the end of the log", "one offset per id",
+		bug{out: func(in *Input, out *Output) {
+			if m := out.Reply.Wire.GetSend(); m != nil && len(out.Puts) == 0 {
+				end := &wire.SendReply{Offset: m.Offset + 1}
+				out.Reply = Reply{Wire: &wire.Reply{Body: &wire.Reply_Send{Send: end}}}
+			}
+		}}),
 	defect("pages leave out an entry", "pages", bug{shown: func(r core.Rows) core.Rows { return short{r} }}),
-	defect("a room that nobody writes to keeps its log", "retention", bug{out: func(_ *Input, out *Output) { out.Due = 0 }}),
+	defect("a room that nobody writes to keeps its log", "retention", bug{
+		out: func(_ *Input, out *Output) { out.Due = 0 },
+	}),
 	defect("entries go before their time", "retention", bug{shown: func(r core.Rows) core.Rows { return aged{r} }}),
-	defect("a member's own messages count as unread", "unread", bug{out: without(func(p core.Put) bool { return p.Kind == OfMember })}),
+	defect("a member's own messages count as unread", "unread", bug{out: without(func(p core.Put) bool {
+		return p.Kind == OfMember
+	})}),
 }
 
 // TestBugs shows that each turns its checker red.

@@ -67,11 +67,13 @@ func (m *model) line(offset uint64) string {
 	if now.deleted {
 		now.body = ""
 	}
-	return fmt.Sprintf("%d of %d messages: %s says %q, deleted %v, changes %d", offset, m.count(offset), e.from, now.body, now.deleted, e.edits)
+	return fmt.Sprintf("%d of %d messages: %s says %q, deleted %v, changes %d", offset, m.count(offset), e.from,
+		now.body, now.deleted, e.edits)
 }
 
 func lineOf(m *wire.RoomMessage) string {
-	return fmt.Sprintf("%d of %d messages: %s says %q, deleted %v, changes %d", m.Offset, m.Count, m.From, m.Body, m.Deleted, m.Edits)
+	return fmt.Sprintf("%d of %d messages: %s says %q, deleted %v, changes %d", m.Offset, m.Count, m.From, m.Body,
+		m.Deleted, m.Edits)
 }
 
 // allows reports that a command that did not come before is to be done.
@@ -206,7 +208,8 @@ func (s *sim) shown() core.Rows {
 	return s.rows
 }
 
-// step gives a command to both rooms, which must do the same. Now and then what they say cannot be stored, and nobody hears of it.
+// step gives a command to both rooms, which must do the same. Now and then what they say cannot be stored, and nobody
+// hears of it.
 func (s *sim) step(in *Input) {
 	out := s.room.Step(s.now, in, s.shown())
 	did := render(&out)
@@ -254,7 +257,9 @@ func (s *sim) check(in *Input, out *Output) {
 		s.fail("the rules allow it: %v, the answer is %v", ok, out.Reply)
 	}
 	if (known || !ok) && len(out.Puts)+len(out.Said) > 0 {
-		s.fail("a command that is %s changes something: %s", map[bool]string{true: "known", false: "refused"}[known], render(out))
+		s.fail("a command that is %s changes something: %s", map[bool]string{
+			true: "known", false: "refused",
+		}[known], render(out))
 	}
 	if ok && !known {
 		if offset = s.model.apply(s.now, in); offset != 0 && in.ID != (ID{}) {
@@ -321,12 +326,16 @@ func (s *sim) readAll() {
 func (s *sim) begin(bytes uint64) {
 	s.sent, s.told = nil, 1
 	s.model = &model{roles: map[string]Role{"ann": Owner, "bob": Ordinary, "eve": Ordinary}, first: 1, bytes: bytes,
-		ids: map[string]uint64{}, read: map[string]uint64{"ann": 1, "bob": 1, "eve": 1}, log: []said{{from: "ann", at: s.now}}}
+		ids: map[string]uint64{}, read: map[string]uint64{
+			"ann": 1, "bob": 1, "eve": 1,
+		}, log: []said{{from: "ann", at: s.now}}}
 	keep := uint64(simKeep.Milliseconds())
 	make := &wire.RoomCreate{
 		Kind: "team", Members: []string{"bob", "eve"}, Settings: &wire.RoomSettings{KeepMs: &keep, KeepBytes: &bytes},
 	}
-	out := s.room.Step(s.now, &Input{User: "ann", Wire: &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: make}}}, s.rows)
+	out := s.room.Step(s.now, &Input{
+		User: "ann", Wire: &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: make}},
+	}, s.rows)
 	s.rows.Put(out.Puts)
 	s.due = out.Due
 }
@@ -349,7 +358,9 @@ func (s *sim) end() {
 
 // simulate runs one seed and says what was wrong; "" if nothing was.
 func simulate(seed uint64, b bug) (trace, wrong string) {
-	s := &sim{bug: b, rng: rand.New(rand.NewPCG(seed, 1)), now: time.UnixMilli(1_800_000_000_000), rows: actorstest.Table{}}
+	s := &sim{
+		bug: b, rng: rand.New(rand.NewPCG(seed, 1)), now: time.UnixMilli(1_800_000_000_000), rows: actorstest.Table{},
+	}
 	defer func() {
 		trace = s.trace.String()
 		if p := recover(); p != nil {

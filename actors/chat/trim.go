@@ -33,7 +33,8 @@ func (s *step) keepMs() int64 {
 // ends is when what was written at a time is to go: a little late, so that many go at once.
 func (s *step) ends(at int64) int64 { return at + s.keepMs() + s.keepMs()/1000 }
 
-// trim drops up to n of the oldest entries that are not to be kept any more, and returns when there are others; 0: there are none.
+// trim drops up to n of the oldest entries that are not to be kept any more, and returns when there are others; 0:
+// there are none.
 func (s *step) trim(n uint64) (next int64) {
 	h, first, most := &s.head, s.head.First, cmp.Or(s.settings.GetKeepBytes(), keepBytes)
 	s.rows.Each(entryRow(first), entryRow(h.Offset), func(at core.Row, read func(proto.Message)) bool {

@@ -27,7 +27,9 @@ func reactions(list []*wire.Reaction) (out []Reaction) {
 }
 
 // React puts a reaction of this user on a message, or takes it away, and returns all that the message has then.
-func (c *Client) React(ctx context.Context, room string, offset uint64, key string, on bool) (all []Reaction, err error) {
+func (c *Client) React(
+	ctx context.Context, room string, offset uint64, key string, on bool,
+) (all []Reaction, err error) {
 	c.input()
 	m := &wire.React{Room: room, Offset: offset, Key: key, End: !on}
 	cmd := &wire.Command{Method: &wire.Command_React{React: m}}
@@ -69,7 +71,8 @@ func (c *Client) Grow(ctx context.Context, m RoomMessage) *Growing {
 func (g *Growing) send(ctx context.Context, c *Client, m *wire.Append) error {
 	for !m.End {
 		if m.Text, m.End = g.next(); m.Text != "" || m.End {
-			if err := c.persist(ctx, &wire.Command{Method: &wire.Command_Append{Append: m}}, func(*wire.Reply) {}); err != nil {
+			if err := c.persist(ctx, &wire.Command{Method: &wire.Command_Append{Append: m}},
+				func(*wire.Reply) {}); err != nil {
 				return err
 			}
 			m.At += uint64(len(m.Text))

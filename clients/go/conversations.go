@@ -26,7 +26,8 @@ type Conversation struct {
 
 func conversation(m *wire.Conversation) Conversation {
 	c := Conversation{
-		Room: m.Room, User: m.User, At: instant(m.At), Epoch: m.Epoch, Head: m.Head, Read: m.Read, Unread: int(m.Unread), Mentions: int(m.Mentions),
+		Room: m.Room, User: m.User, At: instant(m.At), Epoch: m.Epoch, Head: m.Head, Read: m.Read,
+		Unread: int(m.Unread), Mentions: int(m.Mentions),
 		MutedUntil: instant(m.Settings.GetMutedUntil()), Hidden: m.Settings.GetHidden(), Marked: m.Settings.GetMarked(),
 	}
 	if c.Ticks = c.Ticks.risen(m.Ticks); m.Last != nil {

@@ -23,7 +23,9 @@ type hearing struct {
 // comes up; nil: with what the user has not read. It ends when ctx or the client does, with an error.
 //
 // A program that handles each message, on one device, needs no store: it says with Client.Read how far it is.
-func (l *ConversationList) Messages(ctx context.Context, after func(Conversation) Position) iter.Seq2[RoomMessage, error] {
+func (l *ConversationList) Messages(
+	ctx context.Context, after func(Conversation) Position,
+) iter.Seq2[RoomMessage, error] {
 	if after == nil {
 		after = func(c Conversation) Position { return Position{c.Epoch, c.Read} }
 	}
@@ -81,7 +83,8 @@ func (l *ConversationList) hear(h *hearing) (*wire.RoomMessage, Conversation) {
 
 // readLog gives what a room's log has behind what was given; false when the loop has ended.
 func (l *ConversationList) readLog(
-	ctx context.Context, h *hearing, c Conversation, after func(Conversation) Position, yield func(RoomMessage, error) bool,
+	ctx context.Context, h *hearing, c Conversation, after func(Conversation) Position,
+	yield func(RoomMessage, error) bool,
 ) bool {
 	at, begun := h.seen[c.Room]
 	if !begun {

@@ -16,7 +16,8 @@ func heard(ctx context.Context, l *ConversationList, after func(Conversation) Po
 		defer close(out.done)
 		for m, err := range l.Messages(ctx, after) {
 			if out.err = err; err == nil {
-				out.seen = append(out.seen, fmt.Sprintf("%s%d%s", strings.TrimPrefix(m.Room, "team:"), m.Offset, m.Epoch))
+				out.seen = append(out.seen,
+					fmt.Sprintf("%s%d%s", strings.TrimPrefix(m.Room, "team:"), m.Offset, m.Epoch))
 			}
 		}
 	}()
@@ -45,11 +46,14 @@ func TestAllMessages(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		o := srv.options()
 		o.Conversations = true
-		c, p, _ := srv.dial(o, `,"conversations":{"conversations":[`+stands("team:a", 5, 3, 1, "")+`,`+stands("team:b", 4, 4, 0, "")+`]},"done":true`)
+		c, p, _ := srv.dial(o, `,"conversations":{"conversations":[`+stands("team:a", 5, 3, 1, "")+`,`+stands("team:b",
+			4, 4, 0, "")+`]},"done":true`)
 		all := heard(t.Context(), c.ConversationList(), nil)
 		p.give("team:a", "a", 3, 5)
 		all.want(t, "a4a a5a")
-		latest := heard(t.Context(), c.ConversationList(), func(c Conversation) Position { return Position{c.Epoch, c.Head} })
+		latest := heard(t.Context(), c.ConversationList(), func(c Conversation) Position {
+			return Position{c.Epoch, c.Head}
+		})
 		p.push("%s", pushed("team:b", 5, 6))
 		p.push("%s", pushed("team:a", 6, 6))
 		p.push("%s", pushed("team:a", 6, 6))
@@ -85,7 +89,8 @@ func TestAllMessagesAfterAReconnect(t *testing.T) {
 		all.want(t, "")
 		p.close(0)
 		a = strings.ReplaceAll(stands("team:a", 8, 6, 0, ""), `"epoch":"a"`, `"epoch":"b"`)
-		p, _ = srv.next(`,"conversations":{"conversations":[` + a + `,` + b + `,` + stands("team:c", 3, 1, 2, "") + `]},"done":true`)
+		p, _ = srv.next(`,"conversations":{"conversations":[` + a + `,` + b + `,` + stands("team:c", 3, 1, 2, "") +
+			`]},"done":true`)
 		p.give("team:a", "b", 9, 9)
 		p.give("team:a", "b", 6, 8)
 		p.give("team:c", "a", 1, 3)
@@ -111,7 +116,8 @@ func TestAllMessagesOfASlowReader(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		o := srv.options()
 		o.Conversations = true
-		c, p, _ := srv.dial(o, `,"conversations":{"conversations":[`+stands("team:a", 1, 1, 0, "")+`,`+stands("team:b", 1, 1, 0, "")+`]},"done":true`)
+		c, p, _ := srv.dial(o, `,"conversations":{"conversations":[`+stands("team:a", 1, 1, 0, "")+`,`+stands("team:b",
+			1, 1, 0, "")+`]},"done":true`)
 		l, free, seen := c.ConversationList(), make(chan struct{}), map[string]uint64{"team:a": 1, "team:b": 1}
 		go func() {
 			for m, err := range l.Messages(t.Context(), nil) {

@@ -29,7 +29,9 @@ func (c *Client) CreateRoom(ctx context.Context, r NewRoom) (string, error) {
 		settings.SlowMs = &slow
 	}
 	m, room := &wire.RoomCreate{Kind: r.Kind, Members: r.Members, Settings: settings}, ""
-	_, err := c.once(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}}, func(r *wire.Reply) {
+	_, err := c.once(ctx, &m.ClientId, &wire.Command{
+		Method: &wire.Command_RoomCreate{RoomCreate: m},
+	}, func(r *wire.Reply) {
 		room = r.GetRoomCreate().GetRoom()
 	})
 	return room, err

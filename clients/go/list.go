@@ -299,12 +299,15 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	}
 	r.Head = m.Offset
 	message := m.Body != "" && m.Edits == 0
-	if message || m.Edits != 0 || len(m.Members) > 0 || m.RoomChange != nil || m.Asks { // else it is kept from this user
+	// else it is kept from this user
+	if message || m.Edits != 0 || len(m.Members) > 0 || m.RoomChange != nil || m.Asks {
 		r.At = instant(m.At)
 	}
 	if message {
 		l.got(r, m.Offset)
-		r.Last = roomMessage(&wire.RoomMessage{Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Preview: m.Preview}, r.Epoch)
+		r.Last = roomMessage(&wire.RoomMessage{
+			Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Preview: m.Preview,
+		}, r.Epoch)
 	} else if m.Edits != 0 && m.Edits == r.Last.Offset {
 		r.Last.Preview, r.Last.Deleted = m.Preview, m.Deleted
 	}

@@ -10,7 +10,8 @@ import (
 
 // stands is a conversation as the server tells of it.
 func stands(room string, head, read, unread int, more string) string {
-	return fmt.Sprintf(`{"room":%q,"epoch":"a","head":%d,"at":%d,"read":%d,"unread":%d%s}`, room, head, head, read, unread, more)
+	return fmt.Sprintf(`{"room":%q,"epoch":"a","head":%d,"at":%d,"read":%d,"unread":%d%s}`, room, head, head, read,
+		unread, more)
 }
 
 // rows are the conversations of a list in short: room, head, read, unread.
@@ -49,7 +50,8 @@ func TestConversationList(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		o := srv.options()
 		o.Conversations = true
-		first := stands("team:a", 5, 3, 1, `,"mentions":1,"user":"ann","settings":{"hidden":true}`) + "," + stands("team:b", 9, 9, 0, "")
+		first := stands("team:a", 5, 3, 1, `,"mentions":1,"user":"ann","settings":{"hidden":true}`) + "," +
+			stands("team:b", 9, 9, 0, "")
 		c, p, connect := srv.dial(o, `,"conversations":{"conversations":[`+first+`]},"done":true`)
 		if !connect.Conversations {
 			t.Error("does not ask")
@@ -61,11 +63,15 @@ func TestConversationList(t *testing.T) {
 		if a, ok := l.Get("team:a"); !ok || !a.Hidden || a.Mentions != 1 || a.User != "ann" || a.Epoch != "a" {
 			t.Errorf("%+v", a)
 		}
-		p.push(`"messages":[{"room":"team:a","offset":6,"at":10,"from":"ann","body":"hi","preview":"hi","mentions":["me"]}]`)
-		p.push(`"messages":[{"room":"team:a","offset":6,"at":10,"from":"ann","body":"hi"},{"room":"team:a","offset":7,"at":11,"from":"me","body":1}]`)
-		p.push(`"messages":[{"room":"team:a","offset":8,"at":12,"edits":7,"preview":"two","body":2},{"room":"team:a","offset":9,"at":99}]`)
+		p.push(`"messages":[{"room":"team:a","offset":6,"at":10,"from":"ann","body":"hi",` +
+			`"preview":"hi","mentions":["me"]}]`)
+		p.push(`"messages":[{"room":"team:a","offset":6,"at":10,"from":"ann","body":"hi"},` +
+			`{"room":"team:a","offset":7,"at":11,"from":"me","body":1}]`)
+		p.push(`"messages":[{"room":"team:a","offset":8,"at":12,"edits":7,"preview":"two","body":2},` +
+			`{"room":"team:a","offset":9,"at":99}]`)
 		wantText(t, "after messages", rows(l.All()), "a 9/3/2, b 9/9/0")
-		if a, _ := l.Get("team:a"); a.Mentions != 2 || a.Last.Preview != "two" || a.Last.From != "me" || a.Last.Offset != 7 || a.At != instant(12) {
+		if a, _ := l.Get("team:a"); a.Mentions != 2 || a.Last.Preview != "two" || a.Last.From != "me" ||
+			a.Last.Offset != 7 || a.At != instant(12) {
 			t.Errorf("%+v", a)
 		}
 		changes()
@@ -116,14 +122,16 @@ func TestConversationListAfterAReconnect(t *testing.T) {
 		changes()
 
 		p.close(0)
-		p, _ = srv.next(`,"conversations":{"more":true,"conversations":[` + stands("team:d", 7, 1, 5, "") + `]},"done":true`)
+		p, _ = srv.next(`,"conversations":{"more":true,"conversations":[` + stands("team:d", 7, 1, 5, "") +
+			`]},"done":true`)
 		synctest.Wait()
 		wantText(t, "while it reads on", rows(l.All()), "d 7/1/5, a 5/3/1, b 4/4/0, c 3/3/0")
 		ask = p.read()
 		if before := ask.GetConversations().GetBefore(); before != 7 {
 			t.Errorf("asks for what is before %d", before)
 		}
-		p.push(`"messages":[{"room":"team:b","offset":5,"at":20,"from":"ann","body":"up"},{"room":"team:e","offset":9,"at":20,"from":"ann","body":1}]`)
+		p.push(`"messages":[{"room":"team:b","offset":5,"at":20,"from":"ann","body":"up"},` +
+			`{"room":"team:e","offset":9,"at":20,"from":"ann","body":1}]`)
 		p.answerRead("team:e", 0, stands("team:e", 9, 8, 1, ""))
 		p.push(`"conversations":[{"room":"team:a","gone":true}]`)
 		p.send(`{"id":%d,"conversations":{"conversations":[%s]}}`, ask.Id, stands("team:a", 5, 5, 0, ""))

@@ -46,7 +46,8 @@ type RoomMessage struct {
 
 func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 	out := RoomMessage{
-		Room: m.Room, Position: Position{epoch, m.Offset}, From: m.From, At: instant(m.At), ID: m.ClientId, ReplyTo: m.ReplyTo,
+		Room: m.Room, Position: Position{epoch, m.Offset}, From: m.From, At: instant(m.At), ID: m.ClientId,
+		ReplyTo:  m.ReplyTo,
 		Mentions: m.Mentions, Preview: m.Preview, Edited: instant(m.EditedAt), Deleted: m.Deleted, Edits: m.Edits,
 		Asks: m.Asks, Changed: m.RoomChange != nil,
 		Replies: int(m.Replies), Reactions: reactions(m.Reactions), Text: m.Text, Open: m.Open,
@@ -124,7 +125,8 @@ func (t *tail) heard(epoch string, head uint64) {
 
 // removes tells whether an entry says that a user does not belong to the room any more.
 func removes(m *wire.RoomMessage, user string) bool {
-	return m.Ended || slices.ContainsFunc(m.Members, func(c *wire.MemberChange) bool { return c.User == user && c.Role == "" })
+	return m.Ended ||
+		slices.ContainsFunc(m.Members, func(c *wire.MemberChange) bool { return c.User == user && c.Role == "" })
 }
 
 // miss has all readers ask the log.
@@ -227,7 +229,8 @@ func (r *Room) Messages(ctx context.Context, after Position) iter.Seq2[RoomMessa
 	}
 }
 
-// log goes over what a room's log has after a position, which moves along. It ends at the end of the log, or with an error.
+// log goes over what a room's log has after a position, which moves along. It ends at the end of the log, or with an
+// error.
 func (c *Client) log(ctx context.Context, room string, after *Position) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
 		for more := true; more; {

@@ -50,8 +50,9 @@ func TestMessagesSim(t *testing.T) {
 	for seed := range seeds {
 		bubble(t, func(t *testing.T, srv *server) {
 			w := &logWorld{
-				t: t, r: rand.New(rand.NewPCG(seed, 7)), epoch: 1, log: []string{"made"}, ids: map[string]int{}, count: total,
-				sent: map[string]*Sending{},
+				t: t, r: rand.New(rand.NewPCG(seed, 7)), epoch: 1, log: []string{"made"}, ids: map[string]int{},
+				count: total,
+				sent:  map[string]*Sending{},
 			}
 			w.play(srv)
 		})
@@ -60,7 +61,8 @@ func TestMessagesSim(t *testing.T) {
 		}
 	}
 	for _, what := range []string{
-		"lost push", "double", "late", "cut", "cut after storing", "refused", "moving", "restore", "slow reader", "left the loop",
+		"lost push", "double", "late", "cut", "cut after storing", "refused", "moving", "restore", "slow reader",
+		"left the loop",
 	} {
 		if total[what] == 0 {
 			t.Errorf("never happened: %s", what)
@@ -308,8 +310,10 @@ func (w *logWorld) answer(s *worldSocket, cmd *wire.Command) {
 		w.mu.Lock()
 		w.on = s
 		w.term++
-		w.say(s, `{"id":%d,"connect":{"session_id":"s1","user":"me","ping_ms":20000,"rooms":[{"room":"team:a","ver":[%d,1]}],`+
-			`"done":true}}`, cmd.Id, w.term)
+		w.say(s,
+			`{"id":%d,"connect":{"session_id":"s1","user":"me","ping_ms":20000,`+
+				`"rooms":[{"room":"team:a","ver":[%d,1]}],`+
+				`"done":true}}`, cmd.Id, w.term)
 		w.mu.Unlock()
 		return
 	case cmd.GetHistory() != nil:
@@ -340,7 +344,8 @@ func (w *logWorld) page(h *wire.History) string {
 	for at := from; at <= to; at++ {
 		list = append(list, w.entry(at))
 	}
-	return fmt.Sprintf(`"history":{"room":"team:a","epoch":"%d","began":%d,"from":%d,"to":%d,"more":%t,"messages":[%s]}`,
+	return fmt.Sprintf(`"history":{"room":"team:a","epoch":"%d","began":%d,"from":%d,"to":%d,`+
+		`"more":%t,"messages":[%s]}`,
 		w.epoch, w.began, from, max(to, from-1), to < len(w.log), strings.Join(list, ","))
 }
 

@@ -16,7 +16,8 @@ import (
 func said(epoch string, from, to uint64) string {
 	var list []string
 	for ; from <= to; from++ {
-		list = append(list, fmt.Sprintf(`{"room":"team:a","offset":%d,"from":"ann","at":5,"client_id":"c%d","body":%q}`, from, from, epoch))
+		list = append(list, fmt.Sprintf(`{"room":"team:a","offset":%d,"from":"ann","at":5,"client_id":"c%d","body":%q}`,
+			from, from, epoch))
 	}
 	return `"messages":[` + strings.Join(list, ",") + `]`
 }
@@ -204,7 +205,8 @@ func TestMessagesEnd(t *testing.T) {
 		r = enterRoom(t, c, p, "")
 		removed = listen(t.Context(), r, Position{})
 		p.answerHistory(0, `"from":1,"to":0`)
-		p.push(`"messages":[{"room":"team:a","offset":1,"members":[{"user":"bob"},{"user":"me"}]}],"expelled":["team:a"]`)
+		p.push(`"messages":[{"room":"team:a","offset":1,"members":[{"user":"bob"},{"user":"me"}]}],` +
+			`"expelled":["team:a"]`)
 		p.send(`{"id":%d,"error":{"code":102,"name":"UNKNOWN_TARGET"}}`, p.read().Id)
 		if <-removed.done; !errors.Is(removed.err, &Error{Code: wire.CodeUnknownTarget}) {
 			t.Error(removed.err)
@@ -262,7 +264,8 @@ func TestCast(t *testing.T) {
 		c, p, _ := srv.dial(o, `,"done":true`)
 		go func() {
 			cmd := p.read()
-			if m := cmd.GetCast(); m.GetRoom() != "team:a" || m.GetTo() != "bob" || m.GetKey() != "k" || m.GetBody() != `{"x":1}` {
+			if m := cmd.GetCast(); m.GetRoom() != "team:a" || m.GetTo() != "bob" || m.GetKey() != "k" ||
+				m.GetBody() != `{"x":1}` {
 				t.Error(cmd)
 			}
 			p.send(`{"id":%d,"cast":{}}`, cmd.Id)
@@ -272,7 +275,8 @@ func TestCast(t *testing.T) {
 			t.Error(err)
 		}
 		p.push(`"cast":[{"room":"team:a","from":"bob","to":"me","key":"k","body":[1]}]`)
-		if m := <-got; m.Room != "team:a" || m.From != "bob" || m.To != "me" || m.Key != "k" || string(m.Body) != "[1]" {
+		if m := <-got; m.Room != "team:a" || m.From != "bob" || m.To != "me" || m.Key != "k" ||
+			string(m.Body) != "[1]" {
 			t.Errorf("%+v", m)
 		}
 		c.Close()

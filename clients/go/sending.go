@@ -80,9 +80,11 @@ func (s *Sending) end(err error) {
 func (c *Client) Post(ctx context.Context, d Draft) *Sending {
 	c.input()
 	text, err := rawJSON(d.Body)
-	s := &Sending{user: d.User, read: d.Read, due: unixMs(d.Due), tried: d.ID != "", done: make(chan struct{}), passed: make(chan struct{})}
+	s := &Sending{user: d.User, read: d.Read, due: unixMs(d.Due), tried: d.ID != "", done: make(chan struct{}),
+		passed: make(chan struct{})}
 	s.m = RoomMessage{
-		Room: d.Room, From: c.Session().User, At: c.serverTime(), ID: d.ID, Body: json.RawMessage(text), ReplyTo: d.ReplyTo,
+		Room: d.Room, From: c.Session().User, At: c.serverTime(), ID: d.ID, Body: json.RawMessage(text),
+		ReplyTo:  d.ReplyTo,
 		Mentions: d.Mentions, Preview: d.Preview, Open: d.Open,
 	}
 	if d.ID == "" {

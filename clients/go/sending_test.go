@@ -42,7 +42,8 @@ func TestPost(t *testing.T) {
 		c, p, _ := srv.dial(srv.options(), `,"done":true`)
 		post := func(body int) *Sending { return c.Post(t.Context(), Draft{Room: "team:a", Body: body, ReplyTo: 3}) }
 		one, two, three, four := post(1), post(2), post(3), post(4)
-		if m := two.Message(); m.From != "me" || string(m.Body) != "2" || m.ID == "" || m.Offset != 0 || m.ReplyTo != 3 {
+		if m := two.Message(); m.From != "me" || string(m.Body) != "2" || m.ID == "" || m.Offset != 0 ||
+			m.ReplyTo != 3 {
 			t.Errorf("shows %+v", m)
 		}
 		first := p.takeSend("team:a", "1")
@@ -57,7 +58,8 @@ func TestPost(t *testing.T) {
 			t.Error("another id")
 		}
 		p.stored(again, 8)
-		if m := one.Message(); one.Err() != nil || !isDone(one.Done()) || m.Position != (Position{"a", 8}) || m.At != instant(7) {
+		if m := one.Message(); one.Err() != nil || !isDone(one.Done()) || m.Position != (Position{"a", 8}) ||
+			m.At != instant(7) {
 			t.Errorf("stored as %+v: %v", m, one.Err())
 		}
 		p.refused(p.takeSend("team:a", "2"), wire.CodePermissionDenied, 0)
@@ -172,7 +174,8 @@ func TestEdit(t *testing.T) {
 			first := p.read()
 			p.refused(first, wire.CodeMoving, 0)
 			again := p.read()
-			if m := again.GetEdit(); m.GetRoom() != "team:a" || m.GetOffset() != 3 || m.GetBody() != "4" || m.ClientId != first.GetEdit().ClientId {
+			if m := again.GetEdit(); m.GetRoom() != "team:a" || m.GetOffset() != 3 || m.GetBody() != "4" ||
+				m.ClientId != first.GetEdit().ClientId {
 				t.Errorf("%v after %v", again, first)
 			}
 			p.send(`{"id":%d,"edit":{"offset":9}}`, again.Id)
@@ -190,7 +193,9 @@ func TestEdit(t *testing.T) {
 		if <-post.Done(); post.Err() != nil || len(c.sending) > 0 {
 			t.Error(post.Err(), c.sending)
 		}
-		m := roomMessage(&wire.RoomMessage{Offset: 10, Edits: 3, EditedAt: 5, Deleted: true, Mentions: []string{"bob"}, Preview: "p"}, "a")
+		m := roomMessage(&wire.RoomMessage{
+			Offset: 10, Edits: 3, EditedAt: 5, Deleted: true, Mentions: []string{"bob"}, Preview: "p",
+		}, "a")
 		if m.Edits != 3 || !m.Deleted || m.Edited != instant(5) || m.Mentions[0] != "bob" || m.Preview != "p" {
 			t.Errorf("%+v", m)
 		}

@@ -518,10 +518,13 @@ var Conversations = class {
 		};
 		row.told = ++this.#clock;
 		if (c.large) this.#on.unfollow(room);
-		else this.#on.follow(room, {
-			epoch,
-			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
-		});
+		else {
+			const offset = shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read);
+			this.#on.follow(room, {
+				epoch,
+				offset
+			});
+		}
 		this.#on.stands(c);
 		const [of, offset] = shown ? [shown.epoch, shown.read] : this.#before[room] ?? ["", 0];
 		const known = !of || of === epoch ? Math.min(offset, head) : 0;
@@ -1316,7 +1319,8 @@ var Sending = class {
 	async #run(room) {
 		if (!this.#user || this.#running.has(room)) return;
 		this.#running.add(room);
-		for (let item; this.#user && (item = this.#rooms.get(room)?.find((i) => i.message.state === "sending"));) await this.#deliver(item);
+		const next = () => this.#rooms.get(room)?.find((i) => i.message.state === "sending");
+		for (let item; this.#user && (item = next());) await this.#deliver(item);
 		this.#running.delete(room);
 	}
 	async #deliver(item) {

@@ -313,7 +313,10 @@ declare class Room {
     occupants: Map<string, wire.Occupant>;
     count: number;
     ver: number[] | undefined;
-    /** The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes another list. */
+    /**
+     * The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes
+     * another list.
+     */
     messages: readonly Message[];
     /** There are older ones: {@link Muster#older} shows them. */
     more: boolean;

@@ -195,8 +195,8 @@ const shown = (entries) => entries.filter((e) => !e.edits && !e.reacted && !blan
 }));
 /**
 * @internal
-* What is said in a room that lasts, from a position on: each entry once and in order, whatever the server says twice, late or not at all.
-* Offsets are dense, so a hole shows with the next entry, and history fills it.
+* What is said in a room that lasts, from a position on: each entry once and in order, whatever the server says twice,
+* late or not at all. Offsets are dense, so a hole shows with the next entry, and history fills it.
 */
 var Log = class {
 	#room;
@@ -428,8 +428,8 @@ const READ_MS = 1e3;
 const KEY$1 = "read";
 /**
 * @internal
-* The user's conversations: listed at each connect, and counted on from there with all that is pushed. When pushes and answers do not fit
-* together the room is asked how it stands, by saying how far the user has read it.
+* The user's conversations: listed at each connect, and counted on from there with all that is pushed. When pushes and
+* answers do not fit together the room is asked how it stands, by saying how far the user has read it.
 */
 var Conversations = class {
 	#lists;
@@ -518,7 +518,10 @@ var Conversations = class {
 		if (this.#lists) this.#changed();
 		this.#tell();
 	}
-	/** Takes a part of the list that was asked for at a moment. Returns before which time the next one begins, 0 if there is none. */
+	/**
+	* Takes a part of the list that was asked for at a moment. Returns before which time the next one begins, 0 if there
+	* is none.
+	*/
 	#page(asked, { conversations = [], more = false }, conn) {
 		if (conn !== this.#on.conn()) return 0;
 		for (const c of conversations) {
@@ -554,7 +557,10 @@ var Conversations = class {
 		}
 		if (c.epoch) this.#stands(c, !row.shown, c.settings);
 	}
-	/** Takes how a room stands. Sure: nothing was pushed of it since the question that this answers, which said that it was read up to an offset. */
+	/**
+	* Takes how a room stands. Sure: nothing was pushed of it since the question that this answers, which said that it
+	* was read up to an offset.
+	*/
 	#stands(c, sure, settings, said = 0) {
 		const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
 		const row = this.#rows.get(room) ?? {
@@ -576,10 +582,13 @@ var Conversations = class {
 		};
 		row.told = ++this.#clock;
 		if (c.large) this.#on.unfollow(room);
-		else this.#on.follow(room, {
-			epoch,
-			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
-		});
+		else {
+			const offset = shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read);
+			this.#on.follow(room, {
+				epoch,
+				offset
+			});
+		}
 		this.#on.stands(c);
 		const [of, offset] = shown ? [shown.epoch, shown.read] : this.#before[room] ?? ["", 0];
 		const known = !of || of === epoch ? Math.min(offset, head) : 0;
@@ -1308,8 +1317,8 @@ const NEW_ID_MS = {
 };
 /**
 * @internal
-* What this user writes into rooms, until it is stored there: in each room in order, one at a time, each once by its id. It outlives
-* the connection, and where there is storage the page.
+* What this user writes into rooms, until it is stored there: in each room in order, one at a time, each once by its
+* id. It outlives the connection, and where there is storage the page.
 */
 var Sending = class {
 	#session;
@@ -1445,7 +1454,8 @@ var Sending = class {
 	async #run(room) {
 		if (!this.#user || this.#running.has(room)) return;
 		this.#running.add(room);
-		for (let item; this.#user && (item = this.#rooms.get(room)?.find((i) => i.message.state === "sending"));) await this.#deliver(item);
+		const next = () => this.#rooms.get(room)?.find((i) => i.message.state === "sending");
+		for (let item; this.#user && (item = next());) await this.#deliver(item);
 		this.#running.delete(room);
 	}
 	async #deliver(item) {
@@ -1520,7 +1530,10 @@ var Sending = class {
 	#forget({ unsent }) {
 		this.#write(this.#stored().filter((u) => u.send.client_id !== unsent.send.client_id));
 	}
-	/** Takes up what pages before this one have left; at first only those of this very tab, as others may be sending theirs. */
+	/**
+	* Takes up what pages before this one have left; at first only those of this very tab, as others may be sending
+	* theirs.
+	*/
 	#restore(own) {
 		const device = this.#on.device();
 		const left = this.#stored().filter((u) => u.user === this.#user && (!own || u.device === device) && !this.#find(u.send));
@@ -2513,7 +2526,10 @@ var Room = class {
 	occupants = /* @__PURE__ */ new Map();
 	count = 0;
 	ver = void 0;
-	/** The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes another list. */
+	/**
+	* The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes
+	* another list.
+	*/
 	messages = [];
 	/** There are older ones: {@link Muster#older} shows them. */
 	more = false;

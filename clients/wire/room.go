@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// ValidRoom reports whether s can name a room that lasts: its kind, a colon, and the rest, both of the characters of ValidID.
+// ValidRoom reports whether s can name a room that lasts: its kind, a colon, and the rest, both of the characters of
+// ValidID.
 func ValidRoom(s string) bool {
 	kind, name, ok := strings.Cut(s, ":")
 	return ok && len(s) <= MaxID && len(kind) <= MaxRoomKind && ValidID(kind) && ValidID(name)

@@ -36,7 +36,8 @@ func (a *API) conversing() {
 	tags := []string{"rooms that last"}
 	handle(a, huma.Operation{
 		OperationID: "conversations", Method: http.MethodGet, Path: "/v1/users/{id}/conversations", Tags: tags,
-		Summary: "The rooms that last and that a user belongs to", Description: "Where something was said last first, with what is unread.",
+		Summary:     "The rooms that last and that a user belongs to",
+		Description: "Where something was said last first, with what is unread.",
 	}, a.conversations)
 	handle(a, huma.Operation{
 		OperationID: "conversation", Method: http.MethodPost, Path: "/v1/users/{id}/conversations/{room}", Tags: tags,
@@ -49,7 +50,9 @@ func (a *API) conversing() {
 }
 
 // conversations asks the user's list, and then the rooms how they stand.
-func (a *API) conversations(ctx context.Context, in *conversationsRequest) (out reply[wire.ConversationsReply, *wire.ConversationsReply], err error) {
+func (a *API) conversations(
+	ctx context.Context, in *conversationsRequest,
+) (out reply[wire.ConversationsReply, *wire.ConversationsReply], err error) {
 	app := appOf(ctx)
 	down, err := a.call(ctx, request.ListOf(app, in.ID))
 	if err == nil {
@@ -65,7 +68,9 @@ func (a *API) conversations(ctx context.Context, in *conversationsRequest) (out 
 	}
 	var mu sync.Mutex
 	eachShard(slices.Collect(maps.Keys(rooms)), func(n uint32) {
-		down, failed := a.call(ctx, &link.Up{Shard: n, Body: &link.Up_Follow{Follow: &link.Follow{App: app, User: in.ID, Rooms: rooms[n], Once: true}}})
+		down, failed := a.call(ctx, &link.Up{
+			Shard: n, Body: &link.Up_Follow{Follow: &link.Follow{App: app, User: in.ID, Rooms: rooms[n], Once: true}},
+		})
 		mu.Lock()
 		defer mu.Unlock()
 		f := down.GetFollowing()

@@ -88,51 +88,68 @@ func (a *API) lasting() {
 	tags := []string{"rooms that last"}
 	handle(a, huma.Operation{
 		OperationID: "create-room", Method: http.MethodPost, Path: "/v1/rooms", Tags: tags,
-		Summary: "Make a room that lasts", Description: "It has members, and keeps what they say. A room that is there already is left as it is.",
+		Summary:     "Make a room that lasts",
+		Description: "It has members, and keeps what they say. A room that is there already is left as it is.",
 	}, a.createRoom)
 	handle(a, huma.Operation{
 		OperationID: "room", Method: http.MethodGet, Path: "/v1/rooms/{room}", Tags: tags, Summary: "A room that lasts",
 	}, a.lastingRoom)
 	handle(a, huma.Operation{
 		OperationID: "send", Method: http.MethodPost, Path: "/v1/rooms/{room}/messages", Tags: tags,
-		Summary: "Write a message into a room", Description: "The answer says that it is stored for good. After MOVING or NOT_READY nobody knows: send the same client_id again.",
+		Summary: "Write a message into a room",
+		Description: "The answer says that it is stored for good. " +
+			"After MOVING or NOT_READY nobody knows: send the same client_id again.",
 	}, a.send)
 	handle(a, huma.Operation{
 		OperationID: "edit", Method: http.MethodPut, Path: "/v1/rooms/{room}/messages/{offset}", Tags: tags,
-		Summary: "Give a message another body", Description: "Members are told, and whoever reads the message later finds it as it is now.",
+		Summary:     "Give a message another body",
+		Description: "Members are told, and whoever reads the message later finds it as it is now.",
 	}, a.edit)
 	handle(a, huma.Operation{
 		OperationID: "delete", Method: http.MethodDelete, Path: "/v1/rooms/{room}/messages/{offset}", Tags: tags,
-		Summary: "Delete what a message says", Description: "The message stays as an entry without a body. It may be repeated safely.",
+		Summary:     "Delete what a message says",
+		Description: "The message stays as an entry without a body. It may be repeated safely.",
 	}, a.delete)
 	handle(a, huma.Operation{
 		OperationID: "cast", Method: http.MethodPost, Path: "/v1/rooms/{room}/casts", Tags: tags,
-		Summary: "Show something to those who are in a room", Description: "It is not stored, and reaches everybody at most once.",
+		Summary:     "Show something to those who are in a room",
+		Description: "It is not stored, and reaches everybody at most once.",
 	}, a.cast)
 	handle(a, huma.Operation{
-		OperationID: "history", Method: http.MethodGet, Path: "/v1/rooms/{room}/messages", Tags: tags, Summary: "What was said in a room",
+		OperationID: "history", Method: http.MethodGet, Path: "/v1/rooms/{room}/messages", Tags: tags,
+		Summary: "What was said in a room",
 	}, a.history)
 	handle(a, huma.Operation{
 		OperationID: "set-room", Method: http.MethodPost, Path: "/v1/rooms/{room}", Tags: tags,
-		Summary: "Change settings and document of a room", Description: "With if_ver only if nobody else was first: else the answer has what there is now.",
+		Summary:     "Change settings and document of a room",
+		Description: "With if_ver only if nobody else was first: else the answer has what there is now.",
 	}, a.setRoom)
 	handle(a, huma.Operation{
-		OperationID: "end-room", Method: http.MethodDelete, Path: "/v1/rooms/{room}", Tags: tags, Summary: "End a room for good",
-		Description: "It has no members any more, and what was said there is gone. Its id answers EXPIRED for 25 hours. It may be repeated safely.",
+		OperationID: "end-room", Method: http.MethodDelete, Path: "/v1/rooms/{room}", Tags: tags,
+		Summary: "End a room for good",
+		Description: "It has no members any more, and what was said there is gone. " +
+			"Its id answers EXPIRED for 25 hours. It may be repeated safely.",
 	}, a.endRoom)
 	a.members(tags)
 }
 
 func (a *API) members(tags []string) {
 	op := func(id, method, path, summary, more string) huma.Operation {
-		return huma.Operation{OperationID: id, Method: method, Path: path, Tags: tags, Summary: summary, Description: more}
+		return huma.Operation{
+			OperationID: id, Method: method, Path: path, Tags: tags, Summary: summary, Description: more,
+		}
 	}
 	handle(a, op("members", http.MethodGet, "/v1/rooms/{room}/members", "Who belongs to a room", ""), a.listMembers)
-	handle(a, op("add-members", http.MethodPost, "/v1/rooms/{room}/members", "Add members, or change their roles", ""), a.addMembers)
-	handle(a, op("remove-members", http.MethodPost, "/v1/rooms/{room}/members/remove", "Remove members, or ban users", "They are out of the room at once, and can read nothing of it any more."), a.removeMembers)
-	handle(a, op("mute-members", http.MethodPost, "/v1/rooms/{room}/members/mute", "Keep members from writing for a time", ""), a.muteMembers)
-	handle(a, op("join-room", http.MethodPost, "/v1/rooms/{room}/join", "Make a user a member", "As the user would: the log says that it joined."), a.joinRoom)
-	handle(a, op("quit-room", http.MethodPost, "/v1/rooms/{room}/quit", "End a user's membership", "As the user would: the log says that it left."), a.quitRoom)
+	handle(a, op("add-members", http.MethodPost, "/v1/rooms/{room}/members", "Add members, or change their roles", ""),
+		a.addMembers)
+	handle(a, op("remove-members", http.MethodPost, "/v1/rooms/{room}/members/remove", "Remove members, or ban users",
+		"They are out of the room at once, and can read nothing of it any more."), a.removeMembers)
+	handle(a, op("mute-members", http.MethodPost, "/v1/rooms/{room}/members/mute",
+		"Keep members from writing for a time", ""), a.muteMembers)
+	handle(a, op("join-room", http.MethodPost, "/v1/rooms/{room}/join", "Make a user a member",
+		"As the user would: the log says that it joined."), a.joinRoom)
+	handle(a, op("quit-room", http.MethodPost, "/v1/rooms/{room}/quit", "End a user's membership",
+		"As the user would: the log says that it left."), a.quitRoom)
 }
 
 // tell gives a room a command, and returns what it answers.
@@ -152,7 +169,9 @@ func newID(given string) string {
 	return uuid.Must(uuid.NewV7()).String()
 }
 
-func (a *API) createRoom(ctx context.Context, in *createRequest) (out reply[wire.RoomState, *wire.RoomState], err error) {
+func (a *API) createRoom(
+	ctx context.Context, in *createRequest,
+) (out reply[wire.RoomState, *wire.RoomState], err error) {
 	m := in.Body.of
 	m.ClientId = newID(m.ClientId)
 	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}})
@@ -160,7 +179,9 @@ func (a *API) createRoom(ctx context.Context, in *createRequest) (out reply[wire
 	return out, err
 }
 
-func (a *API) lastingRoom(ctx context.Context, in *LastingPath) (out reply[wire.RoomState, *wire.RoomState], err error) {
+func (a *API) lastingRoom(
+	ctx context.Context, in *LastingPath,
+) (out reply[wire.RoomState, *wire.RoomState], err error) {
 	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: in.Room}}})
 	out.of = r.GetRoomGet()
 	return out, err
@@ -196,7 +217,9 @@ func (a *API) cast(ctx context.Context, in *castRequest) (empty, error) {
 	return empty{}, err
 }
 
-func (a *API) history(ctx context.Context, in *historyRequest) (out reply[wire.HistoryReply, *wire.HistoryReply], err error) {
+func (a *API) history(
+	ctx context.Context, in *historyRequest,
+) (out reply[wire.HistoryReply, *wire.HistoryReply], err error) {
 	m := &wire.History{Room: in.Room, Before: in.Before, Limit: in.Limit, ReplyTo: in.ReplyTo}
 	if in.After > 0 || in.Oldest {
 		m.After = &in.After
@@ -206,7 +229,9 @@ func (a *API) history(ctx context.Context, in *historyRequest) (out reply[wire.H
 	return out, err
 }
 
-func (a *API) listMembers(ctx context.Context, in *membersRequest) (out reply[wire.RoomMembersReply, *wire.RoomMembersReply], err error) {
+func (a *API) listMembers(
+	ctx context.Context, in *membersRequest,
+) (out reply[wire.RoomMembersReply, *wire.RoomMembersReply], err error) {
 	m := &wire.RoomMembers{Room: in.Room, After: in.After, Limit: in.Limit, Banned: in.Banned, Asking: in.Asking}
 	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}})
 	out.of = r.GetRoomMembers()
@@ -221,7 +246,9 @@ func (a *API) addMembers(ctx context.Context, in *addRequest) (out reply[wire.Ro
 	return out, err
 }
 
-func (a *API) removeMembers(ctx context.Context, in *removeRequest) (out reply[wire.RoomState, *wire.RoomState], err error) {
+func (a *API) removeMembers(
+	ctx context.Context, in *removeRequest,
+) (out reply[wire.RoomState, *wire.RoomState], err error) {
 	m := in.Body.of
 	m.Room = in.Room
 	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
@@ -242,13 +269,17 @@ func (a *API) muteMembers(ctx context.Context, in *muteRequest) (empty, error) {
 }
 
 func (a *API) joinRoom(ctx context.Context, in *LastingPath) (out reply[wire.RoomState, *wire.RoomState], err error) {
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{Room: in.Room}}})
+	r, err := a.tell(ctx, in.User, &wire.Command{
+		Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{Room: in.Room}},
+	})
 	out.of = r.GetRoomJoin()
 	return out, err
 }
 
 func (a *API) quitRoom(ctx context.Context, in *LastingPath) (empty, error) {
-	_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: &wire.RoomQuit{Room: in.Room}}})
+	_, err := a.tell(ctx, in.User, &wire.Command{
+		Method: &wire.Command_RoomQuit{RoomQuit: &wire.RoomQuit{Room: in.Room}},
+	})
 	return empty{}, err
 }
 

@@ -22,8 +22,8 @@ var protocol = sync.OnceValue(func() (names []string) {
 	return names
 })
 
-// rooms are the methods that make and change rooms that last. Tokens were given out before there were such rooms, so only these names
-// themselves allow them, or the server for all tokens without caps.
+// rooms are the methods that make and change rooms that last. Tokens were given out before there were such rooms, so
+// only these names themselves allow them, or the server for all tokens without caps.
 var rooms = []string{
 	"room.create", "room.join", "room.quit", "room.add", "room.remove", "room.set", "room.end", "room.mute",
 	"send", "edit", "delete", "cast", "react", "append", "scheduled",
@@ -34,7 +34,9 @@ func named(method string) bool { return method == "publish" || slices.Contains(r
 
 // All are the caps of a token that allows everything.
 func All() []string {
-	return append([]string{"*"}, slices.DeleteFunc(slices.Clone(protocol()), func(method string) bool { return !named(method) })...)
+	return append([]string{"*"}, slices.DeleteFunc(slices.Clone(protocol()), func(method string) bool {
+		return !named(method)
+	})...)
 }
 
 // Allows reports whether the token's caps permit a client method. A cap is a

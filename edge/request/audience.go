@@ -9,7 +9,8 @@ import (
 )
 
 var fieldNames = map[string]presence.Mask{
-	"state": presence.FieldState, "last_seen": presence.FieldLastSeen, "status": presence.FieldStatus, "devices": presence.FieldDevices,
+	"state": presence.FieldState, "last_seen": presence.FieldLastSeen, "status": presence.FieldStatus,
+	"devices":  presence.FieldDevices,
 	"activity": presence.FieldActivity, "typing": presence.FieldTyping, "receipts": presence.FieldReceipts,
 }
 

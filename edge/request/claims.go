@@ -12,7 +12,8 @@ import (
 // manual is the id of the claim that status sets.
 const manual = "manual"
 
-// durableTTL is how long a client's claim lasts at most that ends with its session, in ms. One of a longer life belongs to the user.
+// durableTTL is how long a client's claim lasts at most that ends with its session, in ms. One of a longer life belongs
+// to the user.
 const durableTTL = 5 * 60 * 1000
 
 // stateWord reads a state as clients write it.

@@ -32,8 +32,9 @@ type Command struct {
 	Name string // as the protocol and the caps of tokens have it
 	HTTP string // the operation of the HTTP API that does the same; "": there is none
 
-	check  func(Caller, *wire.Command) *Fault
-	asks   []func(Caller, *wire.Command) *link.Up // what a user's core is asked, in order; none: the edge answers by itself
+	check func(Caller, *wire.Command) *Fault
+	// what a user's core is asked, in order; none: the edge answers by itself
+	asks   []func(Caller, *wire.Command) *link.Up
 	answer func(*wire.Command, *link.Down) *wire.Reply
 	done   *wire.Reply // says no more than that it is done
 	input  func(*wire.Command) int64
@@ -81,8 +82,8 @@ func (l *Command) Answer(c *wire.Command, d *link.Down) *wire.Reply {
 // Done is the reply that says no more than that a request is done.
 func (l *Command) Done(c *wire.Command) *wire.Reply { return &wire.Reply{Id: c.Id, Body: l.done.Body} }
 
-// Input is when a person gave the input that a request stands for, in Unix ms, or Now; 0: it is none. Most commands are also sent by
-// programs, such as when they connect.
+// Input is when a person gave the input that a request stands for, in Unix ms, or Now; 0: it is none. Most commands are
+// also sent by programs, such as when they connect.
 func (l *Command) Input(c *wire.Command) int64 {
 	if l.input == nil {
 		return 0
@@ -94,7 +95,9 @@ func (l *Command) Input(c *wire.Command) int64 {
 const Now = math.MaxInt64
 
 // act is a command that changes something of the caller's user. Each act is asked in turn; one that is nil is left out.
-func act[M any](name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, acts ...func(Caller, M) *link.Act) *Command {
+func act[M any](
+	name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, acts ...func(Caller, M) *link.Act,
+) *Command {
 	l := &Command{Name: name, HTTP: http}
 	if check != nil {
 		l.check = func(from Caller, c *wire.Command) *Fault { return check(from, of(c)) }
@@ -112,9 +115,11 @@ func act[M any](name, http string, of func(*wire.Command) M, check func(Caller, 
 	return l
 }
 
-// room is a command for a room that lasts, which is given it and answers in the words of the protocol. id is what names the room, and the
-// client's id of what is to be done once, if there is one.
-func room[M any](name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, id func(Caller, M) (string, string)) *Command {
+// room is a command for a room that lasts, which is given it and answers in the words of the protocol. id is what names
+// the room, and the client's id of what is to be done once, if there is one.
+func room[M any](
+	name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, id func(Caller, M) (string, string),
+) *Command {
 	l := core(name, http, of, upgraded(name, func(from Caller, m M) *Fault {
 		if _, client := id(from, m); client != "" {
 			if _, good := ClientID(client); !good {
@@ -172,7 +177,9 @@ func here[M any](name, http string, of func(*wire.Command) M, check func(Caller,
 }
 
 // ask is a command that reads something of the caller's user.
-func ask[M any](name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, what func(Caller, M) *link.Ask) *Command {
+func ask[M any](
+	name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault, what func(Caller, M) *link.Ask,
+) *Command {
 	l := act(name, http, of, check)
 	l.asks = append(l.asks, func(from Caller, c *wire.Command) *link.Up {
 		a := what(from, of(c))
@@ -188,7 +195,8 @@ func core[M any](name, http string, of func(*wire.Command) M, check func(Caller,
 	l.asks = append(l.asks, func(from Caller, c *wire.Command) *link.Up {
 		said, _ := proto.Marshal(c) // its texts came as UTF-8
 		return &link.Up{Body: &link.Up_Act{Act: &link.Act{
-			App: from.App, User: from.User, Session: from.Session, Conn: from.Conn, What: &link.Act_Command{Command: said},
+			App: from.App, User: from.User, Session: from.Session, Conn: from.Conn,
+			What: &link.Act_Command{Command: said},
 		}}}
 	})
 	return l.says(func(c *wire.Command, d *link.Down) *wire.Reply {

@@ -19,7 +19,8 @@ func TestCore(t *testing.T) {
 		t.Fatalf("%d questions", len(asks))
 	}
 	a, got := asks[0].GetAct(), &wire.Command{}
-	if err := proto.Unmarshal(a.GetCommand(), got); err != nil || !proto.Equal(got, c) || a.User != "ann" || a.Conn != 3 {
+	if err := proto.Unmarshal(a.GetCommand(), got); err != nil || !proto.Equal(got, c) || a.User != "ann" ||
+		a.Conn != 3 {
 		t.Errorf("asked is %v, %v", a, err)
 	}
 	said, _ := proto.Marshal(&wire.Reply{Body: &wire.Reply_Error{Error: &wire.Error{Name: "said"}}})

@@ -30,7 +30,8 @@ func (o Only) Check(from Caller, c *wire.Command) *Fault {
 // allows says no to what it does not know, so that a new command opens nothing.
 func (o Only) allows(from Caller, c *wire.Command) bool {
 	switch m := c.Method.(type) {
-	case *wire.Command_Refresh, *wire.Command_Bye, *wire.Command_Ping, *wire.Command_Activity, *wire.Command_ClientState,
+	case *wire.Command_Refresh, *wire.Command_Bye, *wire.Command_Ping, *wire.Command_Activity,
+		*wire.Command_ClientState,
 		*wire.Command_Status, *wire.Command_Claim, *wire.Command_ClaimEnd, *wire.Command_Audience, *wire.Command_Block,
 		*wire.Command_Device, *wire.Command_RoomLeave, *wire.Command_Conversations:
 		return true

@@ -68,7 +68,9 @@ func contacts(from Caller, m *wire.Contacts) *link.Ask {
 	if limit == 0 {
 		limit = wire.MaxContactsPage
 	}
-	return &link.Ask{What: &link.Ask_Contacts{Contacts: &link.ContactsPage{User: from.User, After: m.After, Limit: limit}}}
+	return &link.Ask{
+		What: &link.Ask_Contacts{Contacts: &link.ContactsPage{User: from.User, After: m.After, Limit: limit}},
+	}
 }
 
 // contactsReply is one page of relations, as many as fit in a frame.

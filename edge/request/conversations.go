@@ -10,7 +10,8 @@ import (
 	"muster/clients/wire"
 )
 
-// ListOf asks for a user's list of conversations: which there are, and how the user keeps them. How they stand the rooms know.
+// ListOf asks for a user's list of conversations: which there are, and how the user keeps them. How they stand the
+// rooms know.
 func ListOf(app, user string) *link.Up {
 	said, _ := proto.Marshal(&wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}})
 	return &link.Up{Shard: link.ShardOf(app, link.KindUser, user), Body: &link.Up_Act{Act: &link.Act{

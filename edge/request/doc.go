@@ -1,6 +1,7 @@
 // Package request says what clients and applications may ask for, the same for sockets and the HTTP API.
 //
-// The client's own message is the request: an HTTP handler fills one in from its body. Table has a line for each command: its name in the protocol and in the
-// caps of tokens, the HTTP call that does the same, how it is checked, and what it asks of the user's core. What has no such question the
-// edge answers by itself. Caller says who asks. The package is pure: a socket asks in the turn of its hub, an HTTP call asks and waits.
+// The client's own message is the request: an HTTP handler fills one in from its body. Table has a line for each
+// command: its name in the protocol and in the caps of tokens, the HTTP call that does the same, how it is checked, and
+// what it asks of the user's core. What has no such question the edge answers by itself. Caller says who asks. The
+// package is pure: a socket asks in the turn of its hub, an HTTP call asks and waits.
 package request

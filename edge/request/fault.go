@@ -44,14 +44,16 @@ func NotUpgraded(what string) *Fault {
 	return &Fault{wire.CodeNotReady, what + ": rooms that last are known when all nodes are upgraded", Upgrading}
 }
 
-// User says why an id can name no user, or not yet; nil: it can. Nodes of the build before take only those of wire.ValidID, so others wait
-// until all know them, which any reports.
+// User says why an id can name no user, or not yet; nil: it can. Nodes of the build before take only those of
+// wire.ValidID, so others wait until all know them, which any reports.
 func User(id string, any func() bool) *Fault {
 	switch {
 	case !wire.ValidUser(id):
 		return Bad(wire.WantUser)
 	case !wire.ValidID(id) && !any():
-		return &Fault{wire.CodeNotReady, fmt.Sprintf("users such as %q are known when all nodes are upgraded", id), Upgrading}
+		return &Fault{
+			wire.CodeNotReady, fmt.Sprintf("users such as %q are known when all nodes are upgraded", id), Upgrading,
+		}
 	}
 	return nil
 }
@@ -59,8 +61,8 @@ func User(id string, any func() bool) *Fault {
 // ShallowDepth is how deep the application's JSON may nest for clients and nodes of the first release.
 const ShallowDepth = 16
 
-// Document says why the application's JSON, which is sound, cannot be taken yet; nil: it can. Nodes of the build before hand it to clients
-// that drop a message which is nested deeper than they read. any reports that there are none.
+// Document says why the application's JSON, which is sound, cannot be taken yet; nil: it can. Nodes of the build before
+// hand it to clients that drop a message which is nested deeper than they read. any reports that there are none.
 func Document(text string, any func() bool) *Fault {
 	few := strings.Count(text, "[")+strings.Count(text, "{") <= ShallowDepth // which is quick to see
 	if few || wire.Nested([]byte(text)) <= ShallowDepth || any() {

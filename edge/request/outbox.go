@@ -18,7 +18,9 @@ func checkNotifyWhen(from Caller, m *wire.NotifyWhen) *Fault {
 }
 
 func notifyWhen(_ Caller, m *wire.NotifyWhen) *link.Act {
-	return &link.Act{What: &link.Act_NotifyWhen{NotifyWhen: &link.NotifyWhen{User: m.User, TtlMs: int64(m.TtlMs), End: m.End}}}
+	return &link.Act{
+		What: &link.Act_NotifyWhen{NotifyWhen: &link.NotifyWhen{User: m.User, TtlMs: int64(m.TtlMs), End: m.End}},
+	}
 }
 
 func checkDevice(_ Caller, m *wire.Device) *Fault {

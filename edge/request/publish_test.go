@@ -50,14 +50,18 @@ func TestPublish(t *testing.T) {
 			d.Class, d.TtlMs, d.CollapseKey, d.AckMode = "critical", 10_000, strings.Repeat("k", 64), "any_device"
 		}, 0, ""},
 		{"longest body", func(d *wire.Publish) { d.Body = `"` + strings.Repeat("x", wire.MaxBody-2) + `"` }, 0, ""},
-		{"body", func(d *wire.Publish) { d.Body = `"` + strings.Repeat("x", wire.MaxBody-1) + `"` }, wire.CodeTooLarge, "body"},
+		{"body", func(d *wire.Publish) {
+			d.Body = `"` + strings.Repeat("x", wire.MaxBody-1) + `"`
+		}, wire.CodeTooLarge, "body"},
 		{"no body", func(d *wire.Publish) { d.Body = "" }, wire.CodeBadRequest, "body"},
 		{"no JSON", func(d *wire.Publish) { d.Body = "{" }, wire.CodeBadRequest, "body"},
 		{"id", func(d *wire.Publish) { d.ClientId = "x" }, wire.CodeBadRequest, "client_id"},
 		{"class", func(d *wire.Publish) { d.Class = "Normal" }, wire.CodeBadRequest, "class"},
 		{"short ttl", func(d *wire.Publish) { d.TtlMs = 9_999 }, wire.CodeBadRequest, "ttl_ms"},
 		{"long ttl", func(d *wire.Publish) { d.TtlMs = 2_592_000_001 }, wire.CodeBadRequest, "ttl_ms"},
-		{"collapse", func(d *wire.Publish) { d.CollapseKey = strings.Repeat("k", 65) }, wire.CodeBadRequest, "collapse_key"},
+		{"collapse", func(d *wire.Publish) {
+			d.CollapseKey = strings.Repeat("k", 65)
+		}, wire.CodeBadRequest, "collapse_key"},
 		{"ack mode", func(d *wire.Publish) { d.AckMode = "all" }, wire.CodeBadRequest, "ack_mode"},
 	} {
 		d := good()
@@ -65,7 +69,8 @@ func TestPublish(t *testing.T) {
 		switch bad := checkPublish(from, d); {
 		case c.code == 0 && bad != nil:
 			t.Errorf("%s: %v", c.name, bad)
-		case c.code != 0 && (bad == nil || bad.Code != c.code || !strings.HasPrefix(bad.Message, "publish."+c.field+": ")):
+		case c.code != 0 &&
+			(bad == nil || bad.Code != c.code || !strings.HasPrefix(bad.Message, "publish."+c.field+": ")):
 			t.Errorf("%s: %v, want %v of %s", c.name, bad, c.code, c.field)
 		}
 	}
@@ -80,7 +85,8 @@ func FuzzClientID(f *testing.F) {
 	f.Add(v7)
 	f.Add(sit)
 	f.Fuzz(func(t *testing.T, s string) {
-		if id, ok := ClientID(s); ok && (id == [16]byte{} && strings.Trim(s, "0") != "" || len(s) != 36 && len(s) != 26) {
+		if id, ok := ClientID(s); ok &&
+			(id == [16]byte{} && strings.Trim(s, "0") != "" || len(s) != 36 && len(s) != 26) {
 			t.Errorf("%q became %x", s, id)
 		}
 	})

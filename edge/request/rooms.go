@@ -48,8 +48,8 @@ func roomOrUser(from Caller, room, user string) *Fault {
 	return madeRoom(room).In("room")
 }
 
-// createdRoom is the id of the room that a command makes: what an application says, or else what follows from who asks, and the client's id. So
-// a request that comes twice makes one room.
+// createdRoom is the id of the room that a command makes: what an application says, or else what follows from who asks,
+// and the client's id. So a request that comes twice makes one room.
 func createdRoom(from Caller, m *wire.RoomCreate) (room, client string) {
 	if from.Backend && m.Room != "" {
 		return m.Room, ""
@@ -284,7 +284,8 @@ func checkSet(from Caller, m *wire.RoomSet) *Fault {
 		return Bad("room.set: want settings, document or both")
 	}
 	d := m.Document
-	for name, change := range map[string]string{"public": d.GetPublic(), "members": d.GetMembers(), "owner": d.GetOwner(), "server": d.GetServer()} {
+	for name, change := range map[string]string{"public": d.GetPublic(), "members": d.GetMembers(),
+		"owner": d.GetOwner(), "server": d.GetServer()} {
 		if change == "" {
 			continue
 		}
@@ -301,7 +302,8 @@ func checkSet(from Caller, m *wire.RoomSet) *Fault {
 	return Settings(m.Room, m.Settings).In("room.set.settings")
 }
 
-// Present says what there is, where a core has refused a change because somebody else was first; empty: nothing more than that.
+// Present says what there is, where a core has refused a change because somebody else was first; empty: nothing more
+// than that.
 func Present(d *link.Acted) string {
 	r := &wire.Reply{}
 	if d.GetCode() != link.Code_CONFLICT || proto.Unmarshal(d.GetReply(), r) != nil || r.GetRoomSet() == nil {

@@ -10,7 +10,8 @@ var Table = []*Command{
 	here("ping", "", (*wire.Command).GetPing, nil),
 	here("activity", "", (*wire.Command).GetActivity, nil),
 	here("client_state", "", (*wire.Command).GetClientState, nil),
-	act("status", "set-status", (*wire.Command).GetStatus, checkStatus, hide, setStatus, show).typed(func(*wire.Command) int64 { return Now }),
+	act("status", "set-status", (*wire.Command).GetStatus, checkStatus, hide, setStatus, show).
+		typed(func(*wire.Command) int64 { return Now }),
 	act("claim", "set-claim", (*wire.Command).GetClaim, checkClaim, setClaim),
 	act("claim.end", "end-claim", (*wire.Command).GetClaimEnd, checkClaimEnd, endClaim),
 	act("audience", "set-audience", (*wire.Command).GetAudience, checkAudience, setAudience),

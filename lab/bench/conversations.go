@@ -82,35 +82,37 @@ func (r *runner) connectAll(f *fleet, conversations int) (cost, error) {
 func (r *runner) roomPages() error {
 	const writers, pages = 200, 1000
 	messages := 1000 * r.conns(1000)
-	return r.alone(fmt.Sprintf("pages of a room with %d messages", messages), writers, func(f *fleet, res *Result) error {
-		if err := f.connect(f.members, 128, time.Minute, nil); err != nil {
-			return err
-		}
-		for room, n := range []int{messages, 100} {
-			if err := r.fill(f, room, n); err != nil {
+	return r.alone(fmt.Sprintf("pages of a room with %d messages", messages), writers,
+		func(f *fleet, res *Result) error {
+			if err := f.connect(f.members, 128, time.Minute, nil); err != nil {
 				return err
 			}
-		}
-		f.e.until(12*time.Second, func() bool { return false }) // until compactions are over
-		random := rand.New(rand.NewPCG(1, 1))
-		for _, kind := range []struct {
-			name     string
-			room, of int // of: how far back pages lie
-		}{{"latest_of_100", 1, 1}, {"latest", 0, 1}, {"cold", 0, messages}} {
-			took := hdrhistogram.New(1_000, 60_000_000_000, 3)
-			for range pages {
-				begin, path := time.Now(), fmt.Sprintf("/v1/rooms/bench:%d/messages?before=%d", kind.room, random.IntN(kind.of))
-				if err := drain(f.t.get(path)); err != nil {
+			for room, n := range []int{messages, 100} {
+				if err := r.fill(f, room, n); err != nil {
 					return err
 				}
-				_ = took.RecordValue(int64(time.Since(begin)))
 			}
-			res.set(kind.name+"_p50_ms", float64(took.ValueAtQuantile(50))/1e6)
-			res.set(kind.name+"_p99_ms", float64(took.ValueAtQuantile(99))/1e6)
-		}
-		res.atMost("cold page", "cold_p99_ms", 5, 20)
-		return nil
-	}, "--cache", "8MiB")
+			f.e.until(12*time.Second, func() bool { return false }) // until compactions are over
+			random := rand.New(rand.NewPCG(1, 1))
+			for _, kind := range []struct {
+				name     string
+				room, of int // of: how far back pages lie
+			}{{"latest_of_100", 1, 1}, {"latest", 0, 1}, {"cold", 0, messages}} {
+				took := hdrhistogram.New(1_000, 60_000_000_000, 3)
+				for range pages {
+					begin, path := time.Now(), fmt.Sprintf("/v1/rooms/bench:%d/messages?before=%d", kind.room,
+						random.IntN(kind.of))
+					if err := drain(f.t.get(path)); err != nil {
+						return err
+					}
+					_ = took.RecordValue(int64(time.Since(begin)))
+				}
+				res.set(kind.name+"_p50_ms", float64(took.ValueAtQuantile(50))/1e6)
+				res.set(kind.name+"_p99_ms", float64(took.ValueAtQuantile(99))/1e6)
+			}
+			res.atMost("cold page", "cold_p99_ms", 5, 20)
+			return nil
+		}, "--cache", "8MiB")
 }
 
 // fill makes a room, into which all write until it has so many messages.

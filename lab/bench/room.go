@@ -15,7 +15,8 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
-// talkers are people who follow rooms that last, each one room. Centrifugo keeps as much: a channel with history for each.
+// talkers are people who follow rooms that last, each one room. Centrifugo keeps as much: a channel with history for
+// each.
 type talkers struct {
 	f         *fleet
 	size      int
@@ -102,7 +103,9 @@ func drain(answer io.ReadCloser, err error) error {
 func (c *talkers) subscribe(to *client) {
 	m := to.owner
 	m.due = 2
-	c.f.e.send(to, textFrame("{\"id\":1,\"connect\":{\"token\":\"%s\"}}\n{\"id\":2,\"subscribe\":{\"channel\":\"room:%d\"}}", c.f.token[m.user], m.user/c.size))
+	c.f.e.send(to,
+		textFrame("{\"id\":1,\"connect\":{\"token\":\"%s\"}}\n{\"id\":2,\"subscribe\":{\"channel\":\"room:%d\"}}",
+			c.f.token[m.user], m.user/c.size))
 }
 
 // say has a member say something of 100 bytes that begins with the time.
@@ -113,7 +116,8 @@ func (c *talkers) say(m *member) {
 		c.f.e.send(&m.client, textFrame(`{"id":9,"publish":{"channel":"room:%d","data":"%s"}}`, m.user/c.size, text))
 		return
 	}
-	c.f.e.send(&m.client, textFrame(`{"id":9,"send":{"room":"bench:%d","client_id":"%s","body":"%s"}}`, m.user/c.size, clientID(), text))
+	c.f.e.send(&m.client,
+		textFrame(`{"id":9,"send":{"room":"bench:%d","client_id":"%s","body":"%s"}}`, m.user/c.size, clientID(), text))
 }
 
 func (c *talkers) answered(m *member) {

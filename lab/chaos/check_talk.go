@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// ledger is what is known of rooms that last: what each reader was told, what each writer was promised, and who was made a member or is
-// none any more. It finds a contradiction as soon as there is one, so that it need not keep every message for every reader.
+// ledger is what is known of rooms that last: what each reader was told, what each writer was promised, and who was
+// made a member or is none any more. It finds a contradiction as soon as there is one, so that it need not keep every
+// message for every reader.
 type ledger struct {
 	mu       sync.Mutex
 	now      func() time.Duration
@@ -34,7 +35,8 @@ type entry struct {
 }
 
 func (e *entry) equal(o *entry) bool {
-	return e.from == o.from && e.body == o.body && slices.Equal(e.mentions, o.mentions) && maps.Equal(e.members, o.members)
+	return e.from == o.from && e.body == o.body && slices.Equal(e.mentions, o.mentions) &&
+		maps.Equal(e.members, o.members)
 }
 
 func (e *entry) String() string {
@@ -122,7 +124,8 @@ func (l *ledger) acked(room, body string, offset uint64) {
 	l.promised = append(l.promised, said{room, body, offset})
 }
 
-// behind counts the members who have not been told everything yet, and those of whom nobody knows yet whether they are any.
+// behind counts the members who have not been told everything yet, and those of whom nobody knows yet whether they are
+// any.
 func (l *ledger) behind() (n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -151,7 +154,8 @@ func (l *ledger) verdicts() []verdict {
 	}
 	for _, s := range l.promised {
 		r := l.room(s.room)
-		if s.offset == 0 || s.offset > uint64(len(r.entries)) || r.entries[s.offset-1] == nil || r.entries[s.offset-1].body != s.body {
+		if s.offset == 0 || s.offset > uint64(len(r.entries)) || r.entries[s.offset-1] == nil ||
+			r.entries[s.offset-1].body != s.body {
 			l.out.fail("%q was acknowledged as entry %d of %s and is not there", s.body, s.offset, s.room)
 		}
 	}

@@ -55,27 +55,40 @@ func TestLedger(t *testing.T) {
 		"lost":        {func(l *ledger) { l.acked(talkOne, "b", 3) }, "is not there"},
 		"lost to one": {func(l *ledger) { l.heard("ann", talkOne, 3, b) }, "was told 2 of 3"},
 		"doubled":     {func(l *ledger) { both(l, 3, &entry{from: "ann", body: "a"}) }, "at 2 and at 3"},
-		"again":       {func(l *ledger) { l.heard("bob", talkOne, 2, &entry{from: "ann", body: "a"}) }, "after entry 2"},
-		"hole":        {func(l *ledger) { both(l, 4, b) }, "not what lies between"},
+		"again": {
+			func(l *ledger) { l.heard("bob", talkOne, 2, &entry{from: "ann", body: "a"}) }, "after entry 2",
+		},
+		"hole": {func(l *ledger) { both(l, 4, b) }, "not what lies between"},
 		"two versions": {func(l *ledger) {
 			l.heard("ann", talkOne, 3, b)
 			l.heard("bob", talkOne, 3, &entry{from: "ann", body: "c"})
 		}, "to another"},
 
-		"removed": {func(l *ledger) { remove(l); members = members[:1]; l.answered(talkOne, "bob", 4, "it", false) }, ""},
+		"removed": {
+			func(l *ledger) { remove(l); members = members[:1]; l.answered(talkOne, "bob", 4, "it", false) }, "",
+		},
 		"reads on": {func(l *ledger) {
 			remove(l)
 			both(l, 4, b)
 		}, "bob was told entry 4 of talk:1, and had been removed"},
-		"reads a page":     {func(l *ledger) { remove(l); l.answered(talkOne, "bob", 4, "it", true) }, "and was removed"},
-		"writes on":        {func(l *ledger) { remove(l); l.heard("ann", talkOne, 4, &entry{from: "bob", body: "b"}) }, "and was no member"},
-		"refused":          {func(l *ledger) { l.answered(talkOne, "bob", 2, "it", false) }, "and is a member"},
-		"another answer":   {func(l *ledger) { l.answered(talkOne, "bob", 0, "it", false) }, ""},
-		"log and members":  {func(*ledger) { members = members[:1] }, "its log leaves ann bob"},
-		"acks and members": {func(l *ledger) { l.begins(talkOne, "bob"); l.ends(talkOne, "bob", false) }, "acknowledged was false"},
-		"not in the list":  {func(l *ledger) { l.unlisted(talkOne, "bob") }, "is not in its list"},
+		"reads a page": {
+			func(l *ledger) { remove(l); l.answered(talkOne, "bob", 4, "it", true) }, "and was removed",
+		},
+		"writes on": {func(l *ledger) {
+			remove(l)
+			l.heard("ann", talkOne, 4, &entry{from: "bob", body: "b"})
+		}, "and was no member"},
+		"refused":         {func(l *ledger) { l.answered(talkOne, "bob", 2, "it", false) }, "and is a member"},
+		"another answer":  {func(l *ledger) { l.answered(talkOne, "bob", 0, "it", false) }, ""},
+		"log and members": {func(*ledger) { members = members[:1] }, "its log leaves ann bob"},
+		"acks and members": {
+			func(l *ledger) { l.begins(talkOne, "bob"); l.ends(talkOne, "bob", false) }, "acknowledged was false",
+		},
+		"not in the list": {func(l *ledger) { l.unlisted(talkOne, "bob") }, "is not in its list"},
 
-		"goes back":   {func(l *ledger) { l.shows(talkOne, "bob", position{offset: 1, from: 12 * time.Second}) }, "and only 1 at 12s"},
+		"goes back": {func(l *ledger) {
+			l.shows(talkOne, "bob", position{offset: 1, from: 12 * time.Second})
+		}, "and only 1 at 12s"},
 		"asked early": {func(l *ledger) { l.shows(talkOne, "bob", position{offset: 1, from: 10 * time.Second}) }, ""},
 		"miscounted":  {func(*ledger) { reads.Unread = 2 }, "Unread:2"},
 		"mentions":    {func(*ledger) { reads.Mentions = 0 }, "Mentions:0"},

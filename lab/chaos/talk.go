@@ -24,7 +24,8 @@ const (
 	talkOut    = 3 * time.Second  // between two tries to read a room that one was removed from, on average
 )
 
-// talker is somebody in a room that lasts. It reads all that is said there, over all its visits, writes, and comes and goes as a member.
+// talker is somebody in a room that lasts. It reads all that is said there, over all its visits, writes, and comes and
+// goes as a member.
 type talker struct {
 	l          *load
 	name, room string
@@ -271,7 +272,8 @@ func (l *load) roomStands(ctx context.Context, room string) {
 	l.ledger.listed(room, users)
 }
 
-// userStands looks at the conversations of somebody until they are as they must be, or ctx ends. A member has one, others none.
+// userStands looks at the conversations of somebody until they are as they must be, or ctx ends. A member has one,
+// others none.
 func (l *load) userStands(ctx context.Context, room, user string) {
 	var now struct {
 		Conversations []struct {
@@ -295,7 +297,8 @@ func (l *load) userStands(ctx context.Context, room, user string) {
 	l.ledger.stands(room, user, c.counted)
 	l.listStands(ctx, room, user, c.counted)
 	var at counted // a little further
-	if in && l.ask(ctx, http.MethodPost, "/v1/rooms/"+room+"/read?user="+user, fmt.Sprintf(`{"offset":%d}`, c.Read+3), &at) {
+	if in &&
+		l.ask(ctx, http.MethodPost, "/v1/rooms/"+room+"/read?user="+user, fmt.Sprintf(`{"offset":%d}`, c.Read+3), &at) {
 		l.ledger.stands(room, user, at)
 	}
 }

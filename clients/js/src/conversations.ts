@@ -11,7 +11,10 @@ const STORED = 200; // rooms
 
 /** A room that lasts and that the user belongs to, as it stands on all the user's devices. */
 export interface Conversation
-  extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked"> & wire.ConversationSettings>> {
+  extends Readonly<Required<
+    Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked"> &
+    wire.ConversationSettings
+  >> {
   /** The other user, if the room is one that two have for themselves. */
   readonly user?: string | undefined;
   /** The last message, without its body: `preview` is what lists show. */
@@ -42,8 +45,8 @@ interface Row {
 
 /**
  * @internal
- * The user's conversations: listed at each connect, and counted on from there with all that is pushed. When pushes and answers do not fit
- * together the room is asked how it stands, by saying how far the user has read it.
+ * The user's conversations: listed at each connect, and counted on from there with all that is pushed. When pushes and
+ * answers do not fit together the room is asked how it stands, by saying how far the user has read it.
  */
 export class Conversations {
   #lists: boolean;
@@ -55,7 +58,8 @@ export class Conversations {
   #clock = 0;
   #began = 0; // when the list was last asked for
   #moved = false; // a room that had not been listed was heard of since: it may be on no page
-  #early: Map<string, number> | undefined = new Map(); // until the first list is complete: the last offset in a room before what was heard there
+  // until the first list is complete: the last offset in a room before what was heard there
+  #early: Map<string, number> | undefined = new Map();
   #before: Record<string, [epoch: string, offset: number]> = {}; // how far pages before this one have read, until then
   #owed = new Map<string, { offset: number; opened: boolean }>(); // what to say of reading, by room
   #timer: ReturnType<typeof setTimeout> | undefined; // until more may be said
@@ -137,7 +141,10 @@ export class Conversations {
     if (this.#lists) this.#changed();
     this.#tell();
   }
-  /** Takes a part of the list that was asked for at a moment. Returns before which time the next one begins, 0 if there is none. */
+  /**
+   * Takes a part of the list that was asked for at a moment. Returns before which time the next one begins, 0 if there
+   * is none.
+   */
   #page(asked: number, { conversations = [], more = false }: wire.ConversationsReply, conn: Conn): number {
     if (conn !== this.#on.conn()) return 0;
     for (const c of conversations) {
@@ -164,7 +171,10 @@ export class Conversations {
     }
     if (c.epoch) this.#stands(c, !row.shown, c.settings);
   }
-  /** Takes how a room stands. Sure: nothing was pushed of it since the question that this answers, which said that it was read up to an offset. */
+  /**
+   * Takes how a room stands. Sure: nothing was pushed of it since the question that this answers, which said that it
+   * was read up to an offset.
+   */
   #stands(c: wire.Conversation, sure: boolean, settings?: wire.ConversationSettings, said = 0): void {
     const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
     const row = this.#rows.get(room) ?? { told: 0, kept: 0 };
@@ -172,10 +182,14 @@ export class Conversations {
     const now = { room, user, epoch, head, at, last, read, unread, mentions, ...kept(settings ?? shown ?? {}) };
     row.told = ++this.#clock;
     if (c.large) this.#on.unfollow(room); // its entries are for those who enter it
-    else this.#on.follow(room, { epoch, offset: shown?.head ?? (this.#early ? (this.#early.get(room) ?? head) : read) });
+    else {
+      const offset = shown?.head ?? (this.#early ? (this.#early.get(room) ?? head) : read);
+      this.#on.follow(room, { epoch, offset });
+    }
     this.#on.stands(c);
     const [of, offset] = shown ? [shown.epoch, shown.read] : (this.#before[room] ?? ["", 0]);
-    const known = !of || of === epoch ? Math.min(offset, head) : 0; // the server keeps this lazily: a crash may take it back
+    // the server keeps this lazily: a crash may take it back
+    const known = !of || of === epoch ? Math.min(offset, head) : 0;
     const odd = read < known || (shown?.epoch === epoch && head < shown.head);
     if (sure ? read < known && said < known : odd) this.#owe(room, Math.max(read, known));
     if (odd && !sure) return;
@@ -196,7 +210,8 @@ export class Conversations {
     }
     row.told = ++this.#clock;
     if (offset <= shown.head) return;
-    if (offset > shown.head + 1) return given ? this.#owe(room, shown.read) : undefined; // the log does not have them any more
+    // the log does not have them any more
+    if (offset > shown.head + 1) return given ? this.#owe(room, shown.read) : undefined;
     const now = { ...shown, head: offset };
     if (!blank(entry) && !entry.reacted) now.at = at;
     if (edits && edits === shown.last?.offset) now.last = { ...shown.last, preview, deleted };
@@ -273,4 +288,5 @@ export class Conversations {
   }
 }
 
-const kept = ({ muted_until = 0, hidden = false, marked = false }: wire.ConversationSettings) => ({ muted_until, hidden, marked });
+const kept = ({ muted_until = 0, hidden = false, marked = false }: wire.ConversationSettings) =>
+  ({ muted_until, hidden, marked });

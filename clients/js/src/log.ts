@@ -12,9 +12,11 @@ const PAGE = 100;
 const UNKNOWN_TARGET = 102;
 
 /** @internal Whether an entry stands for one that this user is not to know. */
-export const blank = (entry: wire.RoomMessage) => Object.keys(entry).every((key) => ["room", "offset", "at", "count"].includes(key));
+export const blank = (entry: wire.RoomMessage) =>
+  Object.keys(entry).every((key) => ["room", "offset", "at", "count"].includes(key));
 /** Those entries that a room shows: an edit changes another one. */
-const shown = (entries: wire.RoomMessage[]) => entries.filter((e) => !e.edits && !e.reacted && !blank(e)).map((e) => ({ ...e, state: "sent" as const }));
+const shown = (entries: wire.RoomMessage[]) =>
+  entries.filter((e) => !e.edits && !e.reacted && !blank(e)).map((e) => ({ ...e, state: "sent" as const }));
 
 /** @internal Whom a {@link Log} serves. */
 export interface LogReader {
@@ -30,8 +32,8 @@ export interface LogReader {
 
 /**
  * @internal
- * What is said in a room that lasts, from a position on: each entry once and in order, whatever the server says twice, late or not at all.
- * Offsets are dense, so a hole shows with the next entry, and history fills it.
+ * What is said in a room that lasts, from a position on: each entry once and in order, whatever the server says twice,
+ * late or not at all. Offsets are dense, so a hole shows with the next entry, and history fills it.
  */
 export class Log {
   #room: Room;
@@ -76,7 +78,8 @@ export class Log {
     const { offset, at } = entry;
     const next = this.#last !== undefined && !this.#reading && offset === this.#last + 1;
     if (next) return this.#give([entry]);
-    if (this.#last !== undefined && offset <= this.#last && !(at > this.#at)) return; // said twice; what is newer stands in another epoch
+    // said twice; what is newer stands in another epoch
+    if (this.#last !== undefined && offset <= this.#last && !(at > this.#at)) return;
     this.#head = Math.max(this.#head, offset);
     if (this.#most && this.#ahead.size < AHEAD) this.#ahead.set(offset, entry);
     const conn = this.#on.conn();

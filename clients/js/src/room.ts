@@ -15,7 +15,10 @@ export class Room {
   occupants = new Map<string, wire.Occupant>();
   count = 0;
   ver: number[] | undefined = undefined;
-  /** The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes another list. */
+  /**
+   * The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes
+   * another list.
+   */
   messages: readonly Message[] = [];
   /** There are older ones: {@link Muster#older} shows them. */
   more = false;

@@ -43,8 +43,8 @@ interface Item {
 
 /**
  * @internal
- * What this user writes into rooms, until it is stored there: in each room in order, one at a time, each once by its id. It outlives
- * the connection, and where there is storage the page.
+ * What this user writes into rooms, until it is stored there: in each room in order, one at a time, each once by its
+ * id. It outlives the connection, and where there is storage the page.
  */
 export class Sending {
   #session: Session;
@@ -65,7 +65,8 @@ export class Sending {
   send(params: Omit<wire.Send, "client_id">, named = ""): Promise<wire.SendReply> {
     return new Promise((resolve, reject) => {
       const at = this.#session.serverTime();
-      const send = JSON.parse(JSON.stringify({ ...params, client_id: named || messageId(at) })); // as the body may change
+      // as the body may change
+      const send = JSON.parse(JSON.stringify({ ...params, client_id: named || messageId(at) }));
       const before = this.#find(send);
       if (before?.message.state === "sending") return before.callers.push({ resolve, reject });
       if (before) this.#remove(before);
@@ -91,7 +92,9 @@ export class Sending {
     const items = this.#rooms.get(room);
     if (!items?.length) return [];
     const there = new Set(entries.map((m) => m.client_id));
-    for (const item of [...items]) if (item.message.offset !== undefined && item.message.offset <= last) this.#remove(item);
+    for (const item of [...items]) {
+      if (item.message.offset !== undefined && item.message.offset <= last) this.#remove(item);
+    }
     return items.map((i) => i.message).filter((m) => !there.has(m.client_id));
   }
 
@@ -117,7 +120,9 @@ export class Sending {
   end(): void {
     clearTimeout(this.#timer);
     this.#user = "";
-    const error = new MusterError({ name: "CLOSED", message: "the client was closed: the message waits for the next connect" });
+    const error = new MusterError(
+      { name: "CLOSED", message: "the client was closed: the message waits for the next connect" },
+    );
     for (const item of [...this.#rooms.values()].flat()) for (const { reject } of item.callers.splice(0)) reject(error);
   }
   /** The user signs out. */
@@ -130,7 +135,9 @@ export class Sending {
   }
   #add(unsent: Unsent, first = false): Item {
     const { send, at, user } = unsent;
-    const item: Item = { unsent, message: { ...send, at, from: user, state: "sending" }, callers: [], abort: new AbortController() };
+    const item: Item = {
+      unsent, message: { ...send, at, from: user, state: "sending" }, callers: [], abort: new AbortController(),
+    };
     const items = this.#rooms.get(send.room) ?? [];
     this.#rooms.set(send.room, items);
     if (first) items.unshift(item);
@@ -152,7 +159,8 @@ export class Sending {
   async #run(room: string): Promise<void> {
     if (!this.#user || this.#running.has(room)) return;
     this.#running.add(room);
-    for (let item: Item | undefined; this.#user && (item = this.#rooms.get(room)?.find((i) => i.message.state === "sending")); ) {
+    const next = () => this.#rooms.get(room)?.find((i) => i.message.state === "sending");
+    for (let item: Item | undefined; this.#user && (item = next()); ) {
       await this.#deliver(item);
     }
     this.#running.delete(room);
@@ -213,10 +221,15 @@ export class Sending {
   #forget({ unsent }: Item): void {
     this.#write(this.#stored().filter((u) => u.send.client_id !== unsent.send.client_id));
   }
-  /** Takes up what pages before this one have left; at first only those of this very tab, as others may be sending theirs. */
+  /**
+   * Takes up what pages before this one have left; at first only those of this very tab, as others may be sending
+   * theirs.
+   */
   #restore(own: boolean): void {
     const device = this.#on.device();
-    const left = this.#stored().filter((u) => u.user === this.#user && (!own || u.device === device) && !this.#find(u.send));
+    const left = this.#stored().filter(
+      (u) => u.user === this.#user && (!own || u.device === device) && !this.#find(u.send),
+    );
     for (const unsent of own ? left.reverse() : left) this.#add(unsent, own).unsent.tried ||= !own;
     for (const room of [...this.#rooms.keys()]) {
       this.#on.show(room);

@@ -45,11 +45,13 @@ class Talks {
     return {
       room, epoch, head: log.length, at: log.at(-1).at, read, unread: behind.length || undefined,
       mentions: behind.filter((m) => m.mentions?.includes("alice")).length || undefined,
-      last: last && { room, offset: last.offset, from: last.from, at: last.at, count: last.count, preview: last.preview },
+      last: last &&
+        { room, offset: last.offset, from: last.from, at: last.at, count: last.count, preview: last.preview },
     };
   }
   page({ before = Infinity, limit = 100 } = {}) {
-    const all = [...this.rooms.values()].map((r) => ({ ...this.stands(r.room), settings: r.settings })).sort((a, b) => b.at - a.at);
+    const all = [...this.rooms.values()].map((r) => ({ ...this.stands(r.room), settings: r.settings }))
+      .sort((a, b) => b.at - a.at);
     const rest = all.filter((c) => c.at < before);
     return { conversations: rest.slice(0, limit), more: rest.length > limit };
   }
@@ -57,13 +59,15 @@ class Talks {
     const { epoch, log } = this.rooms.get(room);
     const end = after === undefined ? (before ?? log.length + 1) - 1 : Math.min(log.length, after + limit);
     const from = after === undefined ? Math.max(1, end + 1 - limit) : after + 1;
-    return { room, epoch, head: log.length, from, to: end, more: after === undefined ? from > 1 : end < log.length, messages: log.slice(from - 1, end) };
+    return { room, epoch, head: log.length, from, to: end, more: after === undefined ? from > 1 : end < log.length,
+      messages: log.slice(from - 1, end) };
   }
   /** Answers what was asked on a socket. */
   async answer(socket) {
     await turn();
     for (const c of socket.sent) {
-      if (this.#answered.has(c) || !(c.conversations || c.read || c.conversation || c.history || c["room.enter"])) continue;
+      if (this.#answered.has(c) ||
+        !(c.conversations || c.read || c.conversation || c.history || c["room.enter"])) continue;
       this.#answered.add(c);
       if (c["room.enter"]) socket.say({ id: c.id, "room.enter": { ver: [1, 1], occupants: [], count: 0 } });
       if (c.history) socket.say({ id: c.id, history: this.history(c.history) });
@@ -94,7 +98,8 @@ const short = (list) => list.map((c) => `${c.room.slice(5)} ${c.unread}+${c.ment
 const same = (m, talks) => {
   const none = { unread: 0, mentions: 0, muted_until: 0, hidden: false, marked: false };
   const { conversations } = JSON.parse(JSON.stringify(talks.page({ limit: 9_999 })));
-  assert.deepEqual(JSON.parse(JSON.stringify(m.conversations)), conversations.map(({ settings, ...c }) => ({ ...none, ...c, ...settings })));
+  assert.deepEqual(JSON.parse(JSON.stringify(m.conversations)),
+    conversations.map(({ settings, ...c }) => ({ ...none, ...c, ...settings })));
 };
 
 test("the list: the latest first, with what is unread, and another one after each change", async () => {
@@ -106,16 +111,22 @@ test("the list: the latest first, with what is unread, and another one after eac
   const s = await up(m, { conversations: talks.page() });
   assert.equal(s.of("connect")[0].connect.conversations, true);
   const first = m.conversations;
-  assert.deepEqual([short(first), m.lists.length, m.lists[0] === first], [["a 1+1 hi alice", "b 0+0 undefined"], 1, true]);
+  assert.deepEqual(
+    [short(first), m.lists.length, m.lists[0] === first], [["a 1+1 hi alice", "b 0+0 undefined"], 1, true],
+  );
   assert.ok(Object.isFrozen(first) && first.every(Object.isFrozen));
 
-  s.say(talks.say("team:b", "bob", "one"), talks.say("team:b", "alice", "two"), talks.say("team:b", "bob", "all", { mentions: ["room"] }));
+  s.say(talks.say("team:b", "bob", "one"), talks.say("team:b", "alice", "two"),
+    talks.say("team:b", "bob", "all", { mentions: ["room"] }));
   assert.deepEqual(short(m.conversations), ["b 2+1 all", "a 1+1 hi alice"], "at once");
   await turn();
   assert.deepEqual([m.lists.length, m.conversations[1] === first[0]], [2, true]);
   s.say(talks.read("team:a", 2), talks.join("team:c"), talks.set({ room: "team:b", hidden: true }));
-  assert.deepEqual([short(m.conversations), m.conversations[1].hidden], [["c 0+0 undefined", "b 2+1 all", "a 0+0 hi alice"], true]);
-  s.say(talks.write("team:b", "bob", { edits: 4, preview: "all!" }), talks.write("team:b", "bob", { edits: 2, preview: "1" }));
+  assert.deepEqual(
+    [short(m.conversations), m.conversations[1].hidden], [["c 0+0 undefined", "b 2+1 all", "a 0+0 hi alice"], true],
+  );
+  s.say(talks.write("team:b", "bob", { edits: 4, preview: "all!" }),
+    talks.write("team:b", "bob", { edits: 2, preview: "1" }));
   assert.deepEqual(short(m.conversations)[0], "b 2+1 all!");
   s.say({ push: { conversations: [{ room: "team:b", gone: true }] } });
   assert.deepEqual(short(m.conversations), ["c 0+0 undefined", "a 0+0 hi alice"]);
@@ -136,7 +147,8 @@ test("after a reconnect the list is the server's, also in pages while more is sa
   talks.set({ room: "team:4", muted_until: 5 });
   s = await back({ conversations: talks.page() });
   m.told = [];
-  s.say(talks.say("team:5", "bob", "it was on the last page, and is on the first"), talks.set({ room: "team:6", marked: true }));
+  s.say(talks.say("team:5", "bob", "it was on the last page, and is on the first"),
+    talks.set({ room: "team:6", marked: true }));
   await talks.answer(s);
   same(m, talks);
   s = await back({}); // a room could not say how it stands
@@ -342,7 +354,8 @@ test("without the option a room can be read as well", async () => {
   const s = await up(m);
   m.read("team:b");
   await turn();
-  assert.deepEqual([s.of("connect")[0].connect.conversations, s.of("read").map((c) => c.read)], [undefined, [{ room: "team:a", offset: 7 }]]);
+  assert.deepEqual([s.of("connect")[0].connect.conversations, s.of("read").map((c) => c.read)],
+    [undefined, [{ room: "team:a", offset: 7 }]]);
   s.say({ id: s.of("read")[0].id, error: { code: 102, name: "UNKNOWN_TARGET" } });
   await turn();
   assert.deepEqual([m.conversations, m.events("error").map((e) => e.code)], [[], [102]]);

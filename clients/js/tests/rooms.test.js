@@ -96,7 +96,7 @@ test("what was lost on the server is taken back, and what stands there now comes
   assert.deepEqual(other.got, ["newer 3", "newer 4", "newer 5"]);
 });
 
-test("a room that has moved is asked for what it did not tell; a page that does not come is asked for again", async () => {
+test("a room that has moved is asked for what it did not tell; so is a page that does not come, again", async () => {
   const hall = new Hall();
   const m = listener();
   m.enter(ROOM);
@@ -151,7 +151,8 @@ test("an edit changes the message that it names, and an entry that tells nothing
   hall.entries.push({ room: ROOM, offset: 64, at: 9, count: 60 });
   s.say({ push: { messages: [hall.entries[63]] } });
   s.say(hall.say(65));
-  assert.deepEqual(room.messages.slice(-3).map((e) => [e.offset, e.body, e.deleted, e.edited_at]), [[59, "59!", undefined, 7], [60, undefined, true, 8], [65, 65, undefined, undefined]]);
+  assert.deepEqual(room.messages.slice(-3).map((e) => [e.offset, e.body, e.deleted, e.edited_at]),
+    [[59, "59!", undefined, 7], [60, undefined, true, 8], [65, 65, undefined, undefined]]);
   assert.deepEqual(m.got.slice(-4), ["59!", undefined, "not shown", 65]);
   m.older(ROOM).catch(() => {});
   await hall.answer(s);
@@ -160,7 +161,8 @@ test("an edit changes the message that it names, and an entry that tells nothing
   const edit = m.edit(room.messages[0], "new");
   const remove = m.delete(room.messages[1]);
   const [e, d] = s.sent.slice(-2);
-  assert.deepEqual([{ ...e.edit, client_id: "" }, d.delete], [{ room: ROOM, offset: 1, body: "new", client_id: "" }, { room: ROOM, offset: 2 }]);
+  assert.deepEqual([{ ...e.edit, client_id: "" }, d.delete],
+    [{ room: ROOM, offset: 1, body: "new", client_id: "" }, { room: ROOM, offset: 2 }]);
   s.say({ id: e.id, edit: { offset: 66 } }, { id: d.id, delete: { offset: 67 } });
   assert.deepEqual([(await edit).offset, (await remove).offset], [66, 67]);
 });
@@ -172,7 +174,9 @@ test("who did not keep up is told how the room stands, and reads what is missing
   const s = await up(m, entered);
   await hall.answer(s);
   hall.say(1);
-  s.say({ push: { conversations: [{ room: ROOM, epoch: hall.epoch, head: 1 }, { room: "team:b", epoch: "1", head: 9 }] } });
+  s.say(
+    { push: { conversations: [{ room: ROOM, epoch: hall.epoch, head: 1 }, { room: "team:b", epoch: "1", head: 9 }] } },
+  );
   await hall.answer(s);
   s.say({ push: { conversations: [{ room: ROOM, epoch: hall.epoch, head: 1 }] } });
   assert.deepEqual([m.got, s.of("history").length], [[1], 2]);
@@ -314,5 +318,7 @@ test("stream joins the pieces that wait, and splits no character", async () => {
     s.say({ id: s.of(method).at(-1).id, [method]: { offset: 2 } });
   }
   await done;
-  assert.deepEqual(s.of("append").map(({ append }) => [append.at, append.text ?? append.end]), [[0, "ë"], [2, "😀bc"], [8, true]]);
+  assert.deepEqual(
+    s.of("append").map(({ append }) => [append.at, append.text ?? append.end]), [[0, "ë"], [2, "😀bc"], [8, true]],
+  );
 });

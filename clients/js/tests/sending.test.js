@@ -236,7 +236,9 @@ test("a message to a user goes into the room of the two", async () => {
   m.history({ user: "bob" }, { limit: 1 }).catch(() => {});
   await turn();
   const [{ id, send }] = s.of("send");
-  assert.deepEqual([send.room, send.user, s.of("history")[0].history], ["", "bob", { room: "", user: "bob", limit: 1 }]);
+  assert.deepEqual(
+    [send.room, send.user, s.of("history")[0].history], ["", "bob", { room: "", user: "bob", limit: 1 }],
+  );
   s.say({ id, send: { offset: 2 } });
   assert.equal((await one).offset, 2);
 });
