@@ -37,7 +37,7 @@ type listed struct {
 	kept  uint64 // the clock when a push last said how the user keeps it
 	asked bool   // how it stands is being asked …
 	heard uint64 // … and this is the last entry heard of since
-	lost  bool   // the server does not know any more how far the user has read
+	lost  bool   // a restore from a backup has taken back how far the user has read
 
 	receipts bool // the room has them
 }

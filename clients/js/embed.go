@@ -4,11 +4,13 @@
 // In src, begin with
 //
 //	index.ts, muster.ts, options.ts    what an application sees
+//	client.ts                          joins the parts below
 //	session.ts, conn.ts, token.ts      reconnects; one socket; the token
 //	wishes.ts, claims.ts               what is declared anew: users and rooms; claims of the session
 //	view.ts, room.ts, outbox.ts        what comes back
 //	log.ts, sending.ts, once.ts        what is said in rooms that last, and what goes there
-//	tab.ts, storage.ts, page.ts        which device this is; what the browser keeps; what it tells
+//	device.ts, tab.ts, storage.ts      which device this is; what the browser keeps
+//	page.ts, input.ts                  what the browser tells; whether the user is there
 //	pace.ts, retry.ts                  the server's rate; back-off
 //	wire.ts                            the schema, written by make proto
 package js

@@ -723,35 +723,51 @@ const kept = ({ muted_until = 0, hidden = false, marked = false }) => ({
 	hidden,
 	marked
 });
-// src/events.ts
-const Target = EventTarget;
-// src/retry.ts
-const BACKOFF_MS = {
-	min: 200,
-	max: 2e4
-};
-/** The delay before try n (from 0): full jitter up to 200 ms · 2^n, at most 20 s, never before the server allows. */
-function backoff(n, retryAfterMs = 0, random = Math.random) {
-	const cap = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 2 ** Math.min(n, 16));
-	return Math.max(retryAfterMs, random() * cap);
-}
-/**
-* What a close code asks for: `retry` with a new socket, `renew` (a new session, as
-* a newer socket has this one), or `final`.
-*/
-function verdict(code, canRefresh) {
-	if (code === 4510) return "renew";
-	if (code === 4013 && !canRefresh) return "final";
-	return code >= 4500 && code <= 4999 ? "final" : "retry";
-}
-/** @internal A promise that rejects when the signal aborts. */
-function abortable(promise, signal) {
-	if (!signal) return promise;
-	return new Promise((resolve, reject) => {
-		const aborted = () => reject(signal.reason);
-		signal.addEventListener("abort", aborted, { once: true });
-		promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", aborted));
+// src/page.ts
+const INPUT = [
+	"pointerdown",
+	"pointermove",
+	"keydown",
+	"wheel",
+	"touchstart"
+];
+const TICK_MS = 5e3;
+const hidden = () => globalThis.document?.visibilityState === "hidden";
+function listen(reader, signal) {
+	const on = (target, type, f) => target?.addEventListener?.(type, f, {
+		signal,
+		passive: true,
+		capture: true
 	});
+	const { input } = reader;
+	if (input) for (const type of INPUT) on(globalThis, type, input);
+	on(globalThis.document, "visibilitychange", () => {
+		if (!hidden()) {
+			input?.();
+			reader.change();
+		}
+		reader.visibility();
+	});
+	for (const type of [
+		"online",
+		"offline",
+		"focus"
+	]) on(globalThis, type, () => reader.change());
+	on(globalThis.document, "resume", () => reader.change());
+	on(globalThis.navigator?.connection, "change", () => reader.change());
+	on(globalThis, "pagehide", (e) => reader.hide(e.persisted));
+	on(globalThis, "pageshow", (e) => e.persisted ? reader.back() : reader.change());
+	if (globalThis.document) watchClock(() => reader.change(), signal);
+}
+/** Sees that the machine has slept: the clock has gone on without the timers. */
+function watchClock(slept, signal) {
+	let last = Date.now();
+	const timer = setInterval(() => {
+		const now = Date.now();
+		if (now - last > 2 * TICK_MS && !hidden()) slept();
+		last = now;
+	}, TICK_MS);
+	signal.addEventListener("abort", () => clearInterval(timer), { once: true });
 }
 // src/tab.ts
 const DUPLICATE_MS = 300;
@@ -859,78 +875,155 @@ var Tab = class {
 		this.set("free", "1");
 	}
 };
-// src/once.ts
-const OUTBOX_FULL = 127;
-const WITHOUT_ID = ["delete", "append"];
-/**
-* @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one
-* id, on new sockets too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is
-* closed or the signal aborts.
-*/
-async function once(session, method, params, { client_id = "", signal }) {
-	let id = "";
-	for (let n = 0, unreadable = 0;; n++) try {
-		signal?.throwIfAborted();
-		while (!session.conn) await session.up();
-		signal?.throwIfAborted();
-		id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
-		return await abortable(session.conn.call(method, WITHOUT_ID.includes(method) ? params : {
-			...params,
-			client_id: id
-		}), signal);
-	} catch (thrown) {
-		const error = asError(thrown);
-		if (error.name === "UNREADABLE") unreadable++;
-		if (!error.retryable || error.code === OUTBOX_FULL || signal?.aborted || unreadable === 3) {
-			if (id && thrown instanceof Error) error.clientId = id;
-			throw thrown;
-		}
-		await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
+// src/device.ts
+/** @internal Which device and session this client is, also if the application names one device in several tabs. */
+var Device = class {
+	#named;
+	#shown;
+	#changed;
+	#bound = false;
+	tab;
+	/** @param changed It is another device now: one that the application has named, or one that nobody knows. */
+	constructor(store, named, shown, changed) {
+		this.tab = new Tab(store);
+		this.#named = named;
+		this.#shown = shown;
+		this.#changed = changed;
+		this.recall();
 	}
+	get id() {
+		return this.#named && !this.tab.is(this.#named) ? this.#named : this.tab.device;
+	}
+	/** Settles which device this is. Only one without a name has to be waited for: it asks the other tabs. */
+	claim() {
+		if (!this.#named) return this.tab.claim();
+		if (!this.tab.is(this.#named)) this.tab.renew(this.#named);
+	}
+	/** Goes on with the session that is stored. */
+	recall() {
+		this.#shown.sessionId = this.tab.get("session") || "";
+	}
+	/** Stores the session; "": there is none. */
+	keep(session) {
+		this.#shown.sessionId = session;
+		this.tab.set("session", session);
+	}
+	/** What connect says of it. */
+	declare() {
+		if (this.#bound && this.#named && this.tab.device !== this.#named) this.#become(this.#named);
+		return {
+			device_id: this.id,
+			session_id: this.#shown.sessionId || void 0,
+			attempt: this.tab.attempt()
+		};
+	}
+	/** A connect was refused. */
+	refused(reason) {
+		if (reason === "the token is for another device") this.#bound = true;
+	}
+	/** Drops what is stored for a field of connect, and says whether there was something. */
+	mend(field) {
+		if (field === "session_id" && this.#shown.sessionId) this.keep("");
+		else if (field === "device_id" && this.id !== this.#named) this.#become(this.#named || void 0);
+		else return false;
+		return true;
+	}
+	/** Another client has this session. Returns when to go on with a new one: "later" is when the page is seen. */
+	replaced() {
+		if (this.#bound) return "later";
+		this.#become(this.#named && Tab.beside(this.#named));
+		return hidden() && !this.#named ? "later" : "now";
+	}
+	#become(device) {
+		this.tab.renew(device);
+		this.#shown.sessionId = "";
+		this.#changed(!!device);
+	}
+};
+// src/input.ts
+const ACTIVITY_MS = 3e4;
+/** @internal Whether the user is there: the last input, whether the page is seen, and what the server knows of both. */
+var Input = class {
+	#conn;
+	#at = Date.now();
+	#away = false;
+	#toldAt = 0;
+	constructor(conn) {
+		this.#conn = conn;
+	}
+	/** Notes what the user did. Of a command the server knows; a reconnect has to say how long ago it was. */
+	note() {
+		this.#at = Date.now();
+		this.#away = false;
+	}
+	/** Notes input that is no command, and tells of it at most once in 30 s. */
+	activity() {
+		this.note();
+		const conn = this.#conn();
+		if (conn && Math.abs(this.#at - this.#toldAt) >= ACTIVITY_MS) this.#tell(conn);
+	}
+	#tell(conn) {
+		this.#toldAt = this.#at;
+		conn.send({ activity: {} });
+	}
+	away() {
+		this.#toldAt = 0;
+		this.#away = true;
+	}
+	/** The page may have been hidden or shown. */
+	visibility() {
+		const conn = this.#conn();
+		if (!conn || conn.inactive === hidden()) return;
+		conn.inactive = hidden();
+		conn.send({ client_state: { inactive: hidden() } });
+	}
+	/** What connect says of it. */
+	declare(conn) {
+		conn.inactive = hidden();
+		conn.inputAt = this.#at;
+		return {
+			idle_ms: Math.max(0, Date.now() - this.#at),
+			away: this.#away || void 0,
+			inactive: conn.inactive || void 0
+		};
+	}
+	/** The server has taken that connect. */
+	declared(conn) {
+		this.#toldAt = conn.inputAt;
+	}
+	/** Tells what has changed since that connect was sent. */
+	catchUp(conn) {
+		this.visibility();
+		if (this.#at > conn.inputAt) this.#tell(conn);
+	}
+};
+// src/retry.ts
+const BACKOFF_MS = {
+	min: 200,
+	max: 2e4
+};
+/** The delay before try n (from 0): full jitter up to 200 ms · 2^n, at most 20 s, never before the server allows. */
+function backoff(n, retryAfterMs = 0, random = Math.random) {
+	const cap = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 2 ** Math.min(n, 16));
+	return Math.max(retryAfterMs, random() * cap);
 }
-// src/growing.ts
-const PIECE = 8192;
-/** @internal Appends pieces to an open message, and ends it. What comes while one is on its way goes as one. */
-async function grow(session, of, pieces) {
-	let [at, unsent, busy, failed] = [
-		0,
-		"",
-		false,
-		false
-	];
-	const next = () => unsent.slice(0, PIECE).replace(/[\ud800-\udbff]$/, "");
-	const drain = async () => {
-		busy = true;
-		for (let text = next(); text; text = next()) {
-			unsent = unsent.slice(text.length);
-			await once(session, "append", {
-				...of,
-				at,
-				text
-			}, {});
-			at += bytes(text);
-		}
-		busy = false;
-	};
-	let sending = Promise.resolve();
-	try {
-		for await (const piece of pieces) {
-			if (failed) break;
-			unsent += piece;
-			if (busy) continue;
-			sending = drain();
-			sending.catch(() => {
-				failed = true;
-			});
-		}
-	} finally {
-		await sending;
-		await once(session, "append", {
-			...of,
-			at,
-			end: true
-		}, {});
-	}
+/**
+* What a close code asks for: `retry` with a new socket, `renew` (a new session, as
+* a newer socket has this one), or `final`.
+*/
+function verdict(code, canRefresh) {
+	if (code === 4510) return "renew";
+	if (code === 4013 && !canRefresh) return "final";
+	return code >= 4500 && code <= 4999 ? "final" : "retry";
+}
+/** @internal A promise that rejects when the signal aborts. */
+function abortable(promise, signal) {
+	if (!signal) return promise;
+	return new Promise((resolve, reject) => {
+		const aborted = () => reject(signal.reason);
+		signal.addEventListener("abort", aborted, { once: true });
+		promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", aborted));
+	});
 }
 // src/outbox.ts
 const ACK = {
@@ -1163,52 +1256,6 @@ var Outbox = class {
 		this.#timer = setTimeout(() => this.#on.ack(), ACK.ms);
 	}
 };
-// src/page.ts
-const INPUT = [
-	"pointerdown",
-	"pointermove",
-	"keydown",
-	"wheel",
-	"touchstart"
-];
-const TICK_MS = 5e3;
-const hidden = () => globalThis.document?.visibilityState === "hidden";
-function listen(reader, signal) {
-	const on = (target, type, f) => target?.addEventListener?.(type, f, {
-		signal,
-		passive: true,
-		capture: true
-	});
-	const { input } = reader;
-	if (input) for (const type of INPUT) on(globalThis, type, input);
-	on(globalThis.document, "visibilitychange", () => {
-		if (!hidden()) {
-			input?.();
-			reader.change();
-		}
-		reader.visibility();
-	});
-	for (const type of [
-		"online",
-		"offline",
-		"focus"
-	]) on(globalThis, type, () => reader.change());
-	on(globalThis.document, "resume", () => reader.change());
-	on(globalThis.navigator?.connection, "change", () => reader.change());
-	on(globalThis, "pagehide", (e) => reader.hide(e.persisted));
-	on(globalThis, "pageshow", (e) => e.persisted ? reader.back() : reader.change());
-	if (globalThis.document) watchClock(() => reader.change(), signal);
-}
-/** Sees that the machine has slept: the clock has gone on without the timers. */
-function watchClock(slept, signal) {
-	let last = Date.now();
-	const timer = setInterval(() => {
-		const now = Date.now();
-		if (now - last > 2 * TICK_MS && !hidden()) slept();
-		last = now;
-	}, TICK_MS);
-	signal.addEventListener("abort", () => clearInterval(timer), { once: true });
-}
 // src/receipts.ts
 const ACK_MS = 1e3;
 const ACK_ROOMS = 100;
@@ -1278,33 +1325,34 @@ var Receipts = class {
 		this.#rooms.clear();
 	}
 };
-// src/relations.ts
-const BLOCK = {
-	ids: 100,
-	bytes: 32768
-};
-/** Reads the relations of the user, page by page. */
-async function listContacts(muster) {
-	const all = [];
-	for (;;) {
-		const last = all.at(-1);
-		const { contacts = [], more } = await muster.call("contacts", last ? { after: last.user } : {});
-		all.push(...contacts);
-		if (!more || !contacts.length) return all;
-	}
-}
-/** Blocks or unblocks as many users as there is room for. The error names the others. */
-async function setBlocks(muster, change, users) {
-	let over;
-	for (const part of portions(users.flat(), BLOCK)) try {
-		await muster.call("block", { [change]: part });
+// src/once.ts
+const OUTBOX_FULL = 127;
+const WITHOUT_ID = ["delete", "append"];
+/**
+* @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one
+* id, on new sockets too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is
+* closed or the signal aborts.
+*/
+async function once(session, method, params, { client_id = "", signal }) {
+	let id = "";
+	for (let n = 0, unreadable = 0;; n++) try {
+		signal?.throwIfAborted();
+		while (!session.conn) await session.up();
+		signal?.throwIfAborted();
+		id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
+		return await abortable(session.conn.call(method, WITHOUT_ID.includes(method) ? params : {
+			...params,
+			client_id: id
+		}), signal);
 	} catch (thrown) {
 		const error = asError(thrown);
-		if (!error.users) throw error;
-		error.users.unshift(...over?.users ?? []);
-		over = error;
+		if (error.name === "UNREADABLE") unreadable++;
+		if (!error.retryable || error.code === OUTBOX_FULL || signal?.aborted || unreadable === 3) {
+			if (id && thrown instanceof Error) error.clientId = id;
+			throw thrown;
+		}
+		await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
 	}
-	if (over) throw over;
 }
 // src/sending.ts
 const KEY = "unsent";
@@ -2817,6 +2865,347 @@ function unwatchable(user, { message }) {
 		message: `cannot watch ${String(user)}: ${message}`
 	});
 }
+// src/client.ts
+const DEAF_MS = 6e4;
+/** @internal The parts behind a {@link Muster}: it joins them, and tells each what happens to the connection. */
+var Client = class {
+	#shown;
+	#options;
+	#outbox = null;
+	#unlisten = new AbortController();
+	device;
+	session;
+	sending;
+	input = new Input(() => this.session.conn);
+	typists = new Typists((event) => this.emit("typing", event));
+	view = new View((event, detail) => {
+		if (event === "leave") this.typists.end(detail.user);
+		this.emit(event, detail);
+	});
+	receipts = new Receipts(() => this.session.conn, (room, ticks) => this.emit("ticks", {
+		room,
+		...ticks
+	}));
+	wishes = new Wishes(this.view, {
+		conn: () => this.session.conn,
+		room: (event) => this.emit("room", event),
+		message: (entry) => {
+			this.conversations.said(entry, true);
+			if (entry.body !== void 0) this.receipts.got(entry.room, entry.offset);
+			if (!blank(entry)) this.emit("message", entry);
+		},
+		page: (page) => this.receipts.stands(page),
+		unsent: (...of) => this.sending.after(...of),
+		changed: ({ id, messages }) => this.emit("messages", {
+			room: id,
+			messages
+		}),
+		error: (error) => this.error(error)
+	});
+	conversations;
+	claims = new Claims({
+		conn: () => this.session.conn,
+		amiss: (conn, error, again) => this.wishes.amiss(conn, error, again)
+	});
+	/** When the own view came: its claims' ttl_ms count from then. */
+	toldAt = 0;
+	constructor(shown, options) {
+		this.#shown = shown;
+		this.#options = {
+			deviceClass: "web",
+			client: "muster.js",
+			trackActivity: true,
+			...options
+		};
+		this.view.follows = !!options.contacts;
+		const { storage, storagePrefix = "muster." } = options;
+		const store = new SafeStore(() => storage ?? globalThis.sessionStorage, storagePrefix, (error) => this.error(error));
+		this.device = new Device(store, options.deviceId, shown, (named) => {
+			this.#outbox?.move();
+			if (!named) this.claims.clear();
+		});
+		this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url);
+		this.sending = new Sending(this.session, store, {
+			device: () => this.device.tab.device,
+			show: (room) => this.wishes.show(room),
+			error: (error) => this.error(error)
+		});
+		this.conversations = new Conversations(!!options.conversations, store, {
+			conn: () => this.session.conn,
+			user: () => shown.user,
+			changed: () => this.emit("conversations", this.conversations.list),
+			stands: (c) => {
+				this.receipts.stands(c);
+				this.wishes.stands(c);
+			},
+			follow: (room, after) => this.wishes.follow(room, after),
+			unfollow: (room) => this.wishes.unfollow(room),
+			error: (error) => this.error(error),
+			amiss: (conn, error, again) => this.wishes.amiss(conn, error, again)
+		});
+		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(store, "outbox"), {
+			ack: () => this.ack(),
+			error: (error) => this.error(error)
+		});
+	}
+	async connect() {
+		if (this.session.begun) return this.session.up(false);
+		this.session.begin();
+		const up = this.session.up(false);
+		up.catch(() => {});
+		this.#listen();
+		const asking = this.device.claim();
+		if (asking !== void 0) await asking;
+		this.device.recall();
+		try {
+			await this.#outbox?.start();
+			if (this.device.tab.renewed) this.#outbox?.move();
+		} catch (error) {
+			this.session.end(asError(error), {
+				state: "closed",
+				reason: `the outbox position: ${asError(error).message}`
+			});
+			return up;
+		}
+		this.session.dial();
+		return up;
+	}
+	bye(forget) {
+		this.ack();
+		this.conversations.end();
+		if (forget) this.session.conn?.send({ device: { forget: true } });
+		this.session.conn?.send({ bye: {} });
+		this.device.keep("");
+		this.claims.clear();
+		this.sending.clear();
+		this.conversations.forget();
+		this.close(1e3);
+	}
+	close(code) {
+		this.session.end(new MusterError({
+			name: "CLOSED",
+			message: "the client was closed"
+		}), { state: "closed" }, code);
+	}
+	/** Says how far the outbox is done with. */
+	ack() {
+		const { conn } = this.session;
+		const ack = conn && this.#outbox?.owed();
+		if (ack) conn.send({ ack });
+	}
+	emit(type, detail) {
+		this.#shown.dispatchEvent(new CustomEvent(type, { detail }));
+	}
+	#listen() {
+		this.#unlisten.abort();
+		this.#unlisten = new AbortController();
+		listen({
+			input: this.#options.trackActivity ? () => this.#shown.activity() : void 0,
+			visibility: () => this.input.visibility(),
+			change: () => this.session.check(),
+			hide: (kept) => {
+				this.device.tab.release();
+				this.conversations.end();
+				this.session.drop(kept ? void 0 : 1001);
+				this.session.say({ state: "idle" });
+			},
+			back: () => {
+				this.#shown.connect().catch(() => {});
+			}
+		}, this.#unlisten.signal);
+	}
+	declare(conn, plain) {
+		const { watch, rooms } = this.wishes.declare(conn, plain);
+		const { deviceClass, graceMs, client, contacts, conversations } = this.#options;
+		const wants = {
+			...this.device.declare(),
+			...this.input.declare(conn),
+			class: deviceClass,
+			watch,
+			contacts: contacts || void 0,
+			conversations: conversations || void 0,
+			rooms,
+			grace_ms: graceMs,
+			client,
+			outbox: this.#outbox?.declare()
+		};
+		let mark;
+		const take = (part) => {
+			mark ??= this.view.mark;
+			this.view.snapshot(watch, part, mark, true);
+			if (part.outbox) this.#outbox?.take(part.outbox, conn);
+		};
+		return [wants, take];
+	}
+	welcome(conn, reply) {
+		const outbox = this.#outbox;
+		if (outbox && !reply.outbox) this.session.redial(DEAF_MS, () => outbox.hears(conn));
+		if (reply.user !== this.#shown.user) {
+			this.#shown.me = null;
+			this.claims.clear();
+			this.receipts.clear();
+			if (this.#shown.user) this.conversations.clear();
+		}
+		if (!reply.resumed) this.claims.lose();
+		Object.assign(this.#shown, {
+			user: reply.user,
+			node: reply.node ?? "",
+			resumed: !!reply.resumed
+		});
+		this.device.keep(reply.session_id);
+		this.input.declared(conn);
+		this.session.say({ state: "connected" });
+		this.#self(reply.self);
+		for (const r of reply.rooms ?? []) this.wishes.entered(conn, conn.entered.get(r.room), r);
+		this.claims.restore(conn);
+		this.input.catchUp(conn);
+		this.wishes.sync();
+		this.sending.start(reply.user);
+		this.conversations.connected(conn, reply.conversations);
+	}
+	push(conn, push) {
+		if (push.presence) this.view.push(push.presence);
+		this.#self(push.self);
+		if (push.outbox && conn === this.session.conn) this.#outbox?.take(push.outbox, conn);
+		for (const contact of push.contact ?? []) this.emit("contact", contact);
+		for (const t of push.typing ?? []) this.typists.push(t);
+		if (push.room) this.wishes.push(push.room);
+		for (const entry of push.messages ?? []) {
+			this.conversations.said(entry);
+			this.wishes.log(entry.room)?.push(entry);
+		}
+		for (const c of push.conversations ?? []) this.conversations.push(c);
+		for (const room of push.missed ?? []) this.wishes.log(room)?.missed();
+		for (const ticks of push.ticks ?? []) this.receipts.push(ticks);
+		for (const own of push.reacted ?? []) this.wishes.log(own.room)?.reacted(own);
+		for (const piece of push.append ?? []) this.wishes.log(piece.room)?.piece(piece);
+		for (const room of push.expelled ?? []) this.wishes.again(room);
+		for (const cast of push.cast ?? []) this.emit("cast", cast);
+	}
+	#self(self) {
+		if (!self) return;
+		this.claims.see(self.claims);
+		const ver = this.#shown.me?.presence?.ver;
+		if (ver && self.presence?.ver && compare(self.presence.ver, ver) < 0) return;
+		this.#shown.me = self;
+		this.toldAt = Date.now();
+		this.emit("self", self);
+	}
+	/** Answers a ping: with an ack if one is due, as any frame will do. */
+	pong(conn) {
+		const ack = conn === this.session.conn && this.#outbox?.owed();
+		return ack ? { ack } : {};
+	}
+	lost() {
+		this.typists.endAll();
+		this.view.lose(Date.now());
+	}
+	doubt({ message }) {
+		this.claims.lose();
+		this.device.refused(message);
+	}
+	mend(reason) {
+		const field = /^connect\.(\w+)/.exec(reason)?.[1];
+		if (field === "outbox" && this.#outbox) this.#outbox.forget();
+		else if (!this.device.mend(field)) return false;
+		this.error(new MusterError({
+			name: "SPOILED",
+			message: `dropped what was stored: ${reason}`
+		}));
+		return true;
+	}
+	replaced() {
+		return this.device.replaced();
+	}
+	ended() {
+		this.#unlisten.abort();
+		this.#outbox?.stop();
+		this.sending.end();
+		this.receipts.clear();
+		this.conversations.end();
+		this.device.tab.release();
+	}
+	say(connection) {
+		this.emit("state", connection);
+	}
+	error(error) {
+		this.emit("error", asError(error));
+	}
+};
+// src/events.ts
+const Target = EventTarget;
+// src/growing.ts
+const PIECE = 8192;
+/** @internal Appends pieces to an open message, and ends it. What comes while one is on its way goes as one. */
+async function grow(session, of, pieces) {
+	let [at, unsent, busy, failed] = [
+		0,
+		"",
+		false,
+		false
+	];
+	const next = () => unsent.slice(0, PIECE).replace(/[\ud800-\udbff]$/, "");
+	const drain = async () => {
+		busy = true;
+		for (let text = next(); text; text = next()) {
+			unsent = unsent.slice(text.length);
+			await once(session, "append", {
+				...of,
+				at,
+				text
+			}, {});
+			at += bytes(text);
+		}
+		busy = false;
+	};
+	let sending = Promise.resolve();
+	try {
+		for await (const piece of pieces) {
+			if (failed) break;
+			unsent += piece;
+			if (busy) continue;
+			sending = drain();
+			sending.catch(() => {
+				failed = true;
+			});
+		}
+	} finally {
+		await sending;
+		await once(session, "append", {
+			...of,
+			at,
+			end: true
+		}, {});
+	}
+}
+// src/relations.ts
+const BLOCK = {
+	ids: 100,
+	bytes: 32768
+};
+/** Reads the relations of the user, page by page. */
+async function listContacts(muster) {
+	const all = [];
+	for (;;) {
+		const last = all.at(-1);
+		const { contacts = [], more } = await muster.call("contacts", last ? { after: last.user } : {});
+		all.push(...contacts);
+		if (!more || !contacts.length) return all;
+	}
+}
+/** Blocks or unblocks as many users as there is room for. The error names the others. */
+async function setBlocks(muster, change, users) {
+	let over;
+	for (const part of portions(users.flat(), BLOCK)) try {
+		await muster.call("block", { [change]: part });
+	} catch (thrown) {
+		const error = asError(thrown);
+		if (!error.users) throw error;
+		error.users.unshift(...over?.users ?? []);
+		over = error;
+	}
+	if (over) throw over;
+}
 // src/muster.ts
 /** A room, or the one that this user and another have for themselves. */
 const place = (of) => typeof of === "string" ? { room: of } : {
@@ -2824,51 +3213,9 @@ const place = (of) => typeof of === "string" ? { room: of } : {
 	user: of.user
 };
 const FOREVER_MS = 864e13;
-const ACTIVITY_MS = 3e4;
-const DEAF_MS = 6e4;
 /** One user's presence in this tab. See {@link MusterEvents} for its events. */
 var Muster = class extends Target {
-	#options;
-	#tab;
-	#session;
-	#typists = new Typists((event) => this.#emit("typing", event));
-	#view = new View((event, detail) => {
-		if (event === "leave") this.#typists.end(detail.user);
-		this.#emit(event, detail);
-	});
-	#receipts = new Receipts(() => this.#session.conn, (room, ticks) => this.#emit("ticks", {
-		room,
-		...ticks
-	}));
-	#wishes = new Wishes(this.#view, {
-		conn: () => this.#session.conn,
-		room: (event) => this.#emit("room", event),
-		message: (entry) => {
-			this.#conversations.said(entry, true);
-			if (entry.body !== void 0) this.#receipts.got(entry.room, entry.offset);
-			if (!blank(entry)) this.#emit("message", entry);
-		},
-		page: (page) => this.#receipts.stands(page),
-		unsent: (...of) => this.#sending.after(...of),
-		changed: ({ id, messages }) => this.#emit("messages", {
-			room: id,
-			messages
-		}),
-		error: (error) => this.#error(error)
-	});
-	#conversations;
-	#claims = new Claims({
-		conn: () => this.#session.conn,
-		amiss: (conn, error, again) => this.#wishes.amiss(conn, error, again)
-	});
-	#outbox = null;
-	#sending;
-	#inputAt = Date.now();
-	#away = false;
-	#activeAt = 0;
-	#bound = false;
-	#toldAt = 0;
-	#unlisten = new AbortController();
+	#client;
 	/** The own view, with claims and the invisible flag. */
 	me = null;
 	user = "";
@@ -2879,126 +3226,57 @@ var Muster = class extends Target {
 	latencyMs = void 0;
 	constructor(options) {
 		super();
-		this.#options = {
-			deviceClass: "web",
-			client: "muster.js",
-			trackActivity: true,
-			...options
-		};
-		this.#view.follows = !!options.contacts;
-		const { storage, storagePrefix = "muster." } = options;
-		const store = new SafeStore(() => storage ?? globalThis.sessionStorage, storagePrefix, (error) => this.#error(error));
-		this.#tab = new Tab(store);
-		this.#session = this.#newSession();
-		this.#sending = new Sending(this.#session, store, {
-			device: () => this.#tab.device,
-			show: (room) => this.#wishes.show(room),
-			error: (error) => this.#error(error)
-		});
-		this.#conversations = new Conversations(!!options.conversations, store, {
-			conn: () => this.#session.conn,
-			user: () => this.user,
-			changed: () => this.#emit("conversations", this.conversations),
-			stands: (c) => {
-				this.#receipts.stands(c);
-				this.#wishes.stands(c);
-			},
-			follow: (room, after) => this.#wishes.follow(room, after),
-			unfollow: (room) => this.#wishes.unfollow(room),
-			error: (error) => this.#error(error),
-			amiss: (conn, error, again) => this.#wishes.amiss(conn, error, again)
-		});
-		this.sessionId = this.#tab.get("session") || "";
-		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(store, "outbox"), {
-			ack: () => this.#ack(),
-			error: (error) => this.#error(error)
-		});
+		this.#client = new Client(this, options);
 	}
 	/** How the connection is. */
 	get connection() {
-		return this.#session.connection;
+		return this.#client.session.connection;
 	}
 	get connected() {
-		return this.#session.conn !== null;
+		return this.#client.session.conn !== null;
 	}
 	get deviceId() {
-		const { deviceId } = this.#options;
-		return deviceId && !this.#tab.is(deviceId) ? deviceId : this.#tab.device;
+		return this.#client.device.id;
 	}
 	/**
 	* Connects and stays connected. Resolves at the first connection, rejects when the server refuses for good, or three
 	* tokens in a row: the function is asked for others all the same.
 	*/
-	async connect() {
-		if (this.#session.begun) return this.#session.up(false);
-		this.#session.begin();
-		const up = this.#session.up(false);
-		up.catch(() => {});
-		this.#listen();
-		const { deviceId } = this.#options;
-		if (!deviceId) await this.#tab.claim();
-		else if (!this.#tab.is(deviceId)) this.#tab.renew(deviceId);
-		this.sessionId = this.#tab.get("session") || "";
-		try {
-			await this.#outbox?.start();
-			if (this.#tab.renewed) this.#outbox?.move();
-		} catch (error) {
-			this.#session.end(asError(error), {
-				state: "closed",
-				reason: `the outbox position: ${asError(error).message}`
-			});
-			return up;
-		}
-		this.#session.dial();
-		return up;
+	connect() {
+		return this.#client.connect();
 	}
 	/**
 	* Signs out: others see this device leave at once. With forget, nothing waits for it any more: see {@link
 	* Muster#forgetDevice}.
 	*/
 	bye({ forget = false } = {}) {
-		this.#ack();
-		this.#conversations.end();
-		if (forget) this.#session.conn?.send({ device: { forget: true } });
-		this.#session.conn?.send({ bye: {} });
-		this.#tab.set("session", "");
-		this.sessionId = "";
-		this.#claims.clear();
-		this.#sending.clear();
-		this.#conversations.forget();
-		this.#stop(1e3);
+		this.#client.bye(forget);
 	}
 	/** Stops without a goodbye: the session can be resumed while its grace runs. */
 	close() {
-		this.#stop();
-	}
-	#stop(code) {
-		this.#session.end(new MusterError({
-			name: "CLOSED",
-			message: "the client was closed"
-		}), { state: "closed" }, code);
+		this.#client.close();
 	}
 	/** Watches users: their presence arrives as events and can be read with {@link Muster#presence}. */
 	watch(...users) {
-		this.#wishes.watch(users.flat());
+		this.#client.wishes.watch(users.flat());
 	}
 	unwatch(...users) {
 		for (const u of users.flat()) {
-			this.#view.remove(u);
-			this.#session.conn?.forget(u);
+			this.#client.view.remove(u);
+			this.#client.session.conn?.forget(u);
 		}
-		this.#wishes.sync();
+		this.#client.wishes.sync();
 	}
 	get watched() {
-		return this.#view.ids();
+		return this.#client.view.ids();
 	}
 	/** undefined when the user is not watched */
 	presence(user) {
-		return this.#view.get(user);
+		return this.#client.view.get(user);
 	}
 	/** Whether a user is composing something for us, or in a room. */
 	isTyping(user, room = "") {
-		return this.#typists.has(user, room);
+		return this.#client.typists.has(user, room);
 	}
 	/** Asks once, without watching, for at most 1,000 users. */
 	async query(users) {
@@ -3012,16 +3290,16 @@ var Muster = class extends Target {
 	* user offline to everyone else. A status for up to 5 minutes belongs to the session, any other to the user.
 	*/
 	async setStatus(status) {
-		this.#input();
+		this.#client.input.note();
 		const reply = await this.call("status", status);
 		if (status.state === "invisible") return reply;
-		if (status.ttl_ms) this.#claims.hold({
+		if (status.ttl_ms) this.#client.claims.hold({
 			...status,
 			id: "manual",
 			source: "manual",
 			state: status.state || "online"
 		});
-		else this.#claims.drop("manual");
+		else this.#client.claims.drop("manual");
 		return reply;
 	}
 	/** Hides this user from everyone, or shows it again with the status it had set. */
@@ -3029,7 +3307,7 @@ var Muster = class extends Target {
 		if (on) return this.setStatus({ state: "invisible" });
 		const { id, source, priority, activity, ttl_ms, ...says } = this.manualStatus;
 		const status = says;
-		if (ttl_ms) status.ttl_ms = Math.max(ttl_ms - (Date.now() - this.#toldAt), MIN_TTL_MS);
+		if (ttl_ms) status.ttl_ms = Math.max(ttl_ms - (Date.now() - this.#client.toldAt), MIN_TTL_MS);
 		return this.setStatus(status);
 	}
 	/** The status set by {@link Muster#setStatus}, on whichever device; state online when there is none. */
@@ -3046,14 +3324,14 @@ var Muster = class extends Target {
 	*/
 	async setClaim(claim) {
 		const reply = await this.call("claim", claim);
-		this.#claims.hold(claim);
+		this.#client.claims.hold(claim);
 		return reply;
 	}
 	async endClaim(id) {
 		try {
 			return await this.call("claim.end", { id });
 		} finally {
-			this.#claims.drop(id);
+			this.#client.claims.drop(id);
 		}
 	}
 	/** Who may see what: see Audience in docs/protocol.md. */
@@ -3062,21 +3340,11 @@ var Muster = class extends Target {
 	}
 	/** The user gave input. Cheap: at most one frame in 30 s. */
 	activity() {
-		this.#input();
-		const { conn } = this.#session;
-		if (!conn || Math.abs(this.#inputAt - this.#activeAt) < ACTIVITY_MS) return;
-		this.#activeAt = this.#inputAt;
-		conn.send({ activity: {} });
-	}
-	/** Notes what the user did. Of a command the server knows; a reconnect has to say how long ago it was. */
-	#input() {
-		this.#inputAt = Date.now();
-		this.#away = false;
+		this.#client.input.activity();
 	}
 	/** The user is away now, until the next input. */
 	away() {
-		this.#activeAt = 0;
-		this.#away = true;
+		this.#client.input.away();
 		return this.call("activity", { away: true });
 	}
 	/**
@@ -3084,26 +3352,26 @@ var Muster = class extends Target {
 	* Call it for every key: one frame in 3 s is sent.
 	*/
 	typing({ stop = false, ...target }) {
-		if (!stop) this.#input();
-		if (!this.#typists.news({
+		if (!stop) this.#client.input.note();
+		if (!this.#client.typists.news({
 			...target,
 			stop
 		})) return;
-		this.#session.conn?.offer({ typing: stop ? {
+		this.#client.session.conn?.offer({ typing: stop ? {
 			...target,
 			stop
 		} : target });
 	}
 	/** Enters a room, or subscribes to it only; its occupants arrive as `room` events. Called again, it changes how. */
 	enter(id, how = {}) {
-		return this.#wishes.enter(id, how);
+		return this.#client.wishes.enter(id, how);
 	}
 	leave(id) {
-		this.#wishes.leave(id);
+		this.#client.wishes.leave(id);
 	}
 	/** undefined when it was not entered */
 	room(id) {
-		return this.#wishes.room(id);
+		return this.#client.wishes.room(id);
 	}
 	/**
 	* Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good.
@@ -3112,8 +3380,8 @@ var Muster = class extends Target {
 	* or the signal aborts; the error's `clientId` then is that of a message that may have been stored.
 	*/
 	publish(user, body, { client_id, signal, ...how } = {}) {
-		if (how.class !== "presence") this.#input();
-		return once(this.#session, "publish", {
+		if (how.class !== "presence") this.#client.input.note();
+		return once(this.#client.session, "publish", {
 			user,
 			body,
 			...how
@@ -3124,14 +3392,14 @@ var Muster = class extends Target {
 	}
 	/** Makes a room that lasts, with members and a log of what they say. This user is its owner. */
 	createRoom({ client_id, signal, ...how }) {
-		return once(this.#session, "room.create", how, {
+		return once(this.#client.session, "room.create", how, {
 			client_id,
 			signal
 		});
 	}
 	/** Changes the members of such a room, its settings or its document: once, whatever fails meanwhile. */
 	change(method, params) {
-		return once(this.#session, method, params, {});
+		return once(this.#client.session, method, params, {});
 	}
 	/**
 	* Writes a message, any JSON of at most 16 KiB, into a room that lasts, or to a user: into the room that the two have
@@ -3139,25 +3407,22 @@ var Muster = class extends Target {
 	* or, with storage, the page is loaded anew. Resolves when it is stored, rejects when it is refused.
 	*/
 	send(to, body, { client_id, ...how } = {}) {
-		this.#input();
-		if (how.due) return once(this.#session, "send", {
+		this.#client.input.note();
+		const message = {
 			...place(to),
 			body,
 			...how
-		}, { client_id });
-		return this.#sending.send({
-			...place(to),
-			body,
-			...how
-		}, client_id);
+		};
+		if (how.due) return once(this.#client.session, "send", message, { client_id });
+		return this.#client.sending.send(message, client_id);
 	}
 	/** Takes back a message that is not stored yet, or forgets one that has failed. */
 	cancel(message) {
-		this.#sending.cancel(message);
+		this.#client.sending.cancel(message);
 	}
 	/** Gives a message of this user another body. */
 	edit({ room, offset = 0 }, body, how = {}) {
-		return once(this.#session, "edit", {
+		return once(this.#client.session, "edit", {
 			room,
 			offset,
 			body,
@@ -3166,7 +3431,7 @@ var Muster = class extends Target {
 	}
 	/** Takes back what a message says. Its author can, and who moderates the room. */
 	delete({ room, offset = 0 }) {
-		return once(this.#session, "delete", {
+		return once(this.#client.session, "delete", {
 			room,
 			offset
 		}, {});
@@ -3177,7 +3442,7 @@ var Muster = class extends Target {
 			...how,
 			open: true
 		});
-		await grow(this.#session, {
+		await grow(this.#client.session, {
 			...place(to),
 			offset: sent.offset ?? 0
 		}, pieces);
@@ -3185,7 +3450,7 @@ var Muster = class extends Target {
 	}
 	/** Puts a reaction of this user on a message, such as an emoji, or takes it away. */
 	react({ room, offset = 0 }, key, on = true) {
-		return once(this.#session, "react", {
+		return once(this.#client.session, "react", {
 			room,
 			offset,
 			key,
@@ -3194,14 +3459,14 @@ var Muster = class extends Target {
 	}
 	/** How far the others are in a room that is entered or in the list; undefined if it has no receipts. */
 	ticks(room) {
-		return this.#receipts.get(room);
+		return this.#client.receipts.get(room);
 	}
 	/**
 	* Shows something to those who are in a room now, such as a cursor. It is not stored, nor sent without a connection.
 	*/
 	cast(to, body, how = {}) {
-		const refused = (error) => error.retryable || this.#error(error);
-		this.#session.conn?.call("cast", {
+		const refused = (error) => error.retryable || this.#client.error(error);
+		this.#client.session.conn?.call("cast", {
 			...place(to),
 			body,
 			...how
@@ -3211,7 +3476,7 @@ var Muster = class extends Target {
 	* Has a room that was entered show a page more of what was said before. Resolves with whether there is more still.
 	*/
 	older(room) {
-		return this.#wishes.older(room, (how) => this.history(room, how));
+		return this.#client.wishes.older(room, (how) => this.history(room, how));
 	}
 	/**
 	* Reads a page of the log of a room that lasts: after an offset, before one, or the latest. What is said in a room
@@ -3228,14 +3493,14 @@ var Muster = class extends Target {
 	* `conversations`. Each change makes another list, and those of its objects that have not changed stay.
 	*/
 	get conversations() {
-		return this.#conversations.list;
+		return this.#client.conversations.list;
 	}
 	/**
 	* The user has read a room, up to an offset or all there is: on all devices, and whatever becomes of the connection.
 	* Call it for each message that is shown: one frame a second is sent. It ends a mark.
 	*/
 	read(room, offset = this.room(room)?.position?.offset) {
-		this.#conversations.read(room, offset);
+		this.#client.conversations.read(room, offset);
 	}
 	/**
 	* The user does not want to be disturbed by a room until a time, in Unix ms; 0 ends that. Like `hide` and `mark` it
@@ -3317,7 +3582,7 @@ var Muster = class extends Target {
 	}
 	/** Ends what is kept for this device: push, and its place in the outbox, until it connects again. */
 	forgetDevice() {
-		this.#ack();
+		this.#client.ack();
 		return this.call("device", { forget: true });
 	}
 	/** Measures a round trip to the server, in ms. */
@@ -3325,200 +3590,14 @@ var Muster = class extends Target {
 		const start = performance.now();
 		await this.call("ping", {});
 		this.latencyMs = performance.now() - start;
-		this.#emit("latency", { ms: this.latencyMs });
+		this.#client.emit("latency", { ms: this.latencyMs });
 		return this.latencyMs;
 	}
 	/**
 	* Sends any command once connected (at most 10 s later) and resolves with its reply, or rejects with a MusterError.
 	*/
 	call(method, params, onPart) {
-		return this.#session.call(method, params, onPart);
-	}
-	#newSession() {
-		const { token, WebSocket = globalThis.WebSocket, url } = this.#options;
-		return new Session({
-			declare: (conn, plain) => this.#declare(conn, plain),
-			welcome: (conn, reply) => this.#welcome(conn, reply),
-			push: (conn, push) => this.#push(conn, push),
-			pong: (conn) => this.#pong(conn),
-			lost: () => {
-				this.#typists.endAll();
-				this.#view.lose(Date.now());
-			},
-			doubt: ({ message }) => {
-				this.#claims.lose();
-				if (message === "the token is for another device") this.#bound = true;
-			},
-			mend: (reason) => this.#mend(reason),
-			replaced: () => this.#replaced(),
-			ended: () => {
-				this.#unlisten.abort();
-				this.#outbox?.stop();
-				this.#sending.end();
-				this.#receipts.clear();
-				this.#conversations.end();
-				this.#tab.release();
-			},
-			say: (connection) => this.#emit("state", connection),
-			error: (error) => this.#error(error)
-		}, token, WebSocket, url);
-	}
-	#declare(conn, plain) {
-		const { watch, rooms } = this.#wishes.declare(conn, plain);
-		const named = this.#options.deviceId;
-		if (this.#bound && named && this.#tab.device !== named) this.#become(named);
-		conn.inactive = hidden();
-		conn.inputAt = this.#inputAt;
-		const { deviceClass, graceMs, client, contacts, conversations } = this.#options;
-		const wants = {
-			device_id: this.deviceId,
-			class: deviceClass,
-			session_id: this.sessionId || void 0,
-			attempt: this.#tab.attempt(),
-			idle_ms: Math.max(0, Date.now() - this.#inputAt),
-			away: this.#away || void 0,
-			watch,
-			contacts: contacts || void 0,
-			conversations: conversations || void 0,
-			rooms,
-			grace_ms: graceMs,
-			inactive: conn.inactive || void 0,
-			client,
-			outbox: this.#outbox?.declare()
-		};
-		let mark;
-		const take = (part) => {
-			mark ??= this.#view.mark;
-			this.#view.snapshot(watch, part, mark, true);
-			if (part.outbox) this.#outbox?.take(part.outbox, conn);
-		};
-		return [wants, take];
-	}
-	#welcome(conn, reply) {
-		const outbox = this.#outbox;
-		if (outbox && !reply.outbox) this.#session.redial(DEAF_MS, () => outbox.hears(conn));
-		if (reply.user !== this.user) {
-			this.me = null;
-			this.#claims.clear();
-			this.#receipts.clear();
-			if (this.user) this.#conversations.clear();
-		}
-		if (!reply.resumed) this.#claims.lose();
-		Object.assign(this, {
-			user: reply.user,
-			node: reply.node ?? "",
-			resumed: !!reply.resumed,
-			sessionId: reply.session_id
-		});
-		this.#tab.set("session", reply.session_id);
-		this.#activeAt = conn.inputAt;
-		this.#session.say({ state: "connected" });
-		this.#self(reply.self);
-		for (const r of reply.rooms ?? []) this.#wishes.entered(conn, conn.entered.get(r.room), r);
-		this.#claims.restore(conn);
-		this.#visibility();
-		if (this.#inputAt > conn.inputAt) {
-			this.#activeAt = this.#inputAt;
-			conn.send({ activity: {} });
-		}
-		this.#wishes.sync();
-		this.#sending.start(reply.user);
-		this.#conversations.connected(conn, reply.conversations);
-	}
-	#mend(reason) {
-		const field = /^connect\.(\w+)/.exec(reason)?.[1];
-		const named = this.#options.deviceId;
-		if (field === "session_id" && this.sessionId) {
-			this.sessionId = "";
-			this.#tab.set("session", "");
-		} else if (field === "device_id" && this.deviceId !== named) this.#become(named || void 0);
-		else if (field === "outbox" && this.#outbox) this.#outbox.forget();
-		else return false;
-		this.#error(new MusterError({
-			name: "SPOILED",
-			message: `dropped what was stored: ${reason}`
-		}));
-		return true;
-	}
-	#replaced() {
-		const { deviceId } = this.#options;
-		if (this.#bound) return "later";
-		this.#become(deviceId && Tab.beside(deviceId));
-		return hidden() && !deviceId ? "later" : "now";
-	}
-	#become(device) {
-		this.#tab.renew(device);
-		this.#outbox?.move();
-		this.sessionId = "";
-		if (!device) this.#claims.clear();
-	}
-	#push(conn, push) {
-		if (push.presence) this.#view.push(push.presence);
-		this.#self(push.self);
-		if (push.outbox && conn === this.#session.conn) this.#outbox?.take(push.outbox, conn);
-		for (const contact of push.contact ?? []) this.#emit("contact", contact);
-		for (const t of push.typing ?? []) this.#typists.push(t);
-		if (push.room) this.#wishes.push(push.room);
-		for (const entry of push.messages ?? []) {
-			this.#conversations.said(entry);
-			this.#wishes.log(entry.room)?.push(entry);
-		}
-		for (const c of push.conversations ?? []) this.#conversations.push(c);
-		for (const room of push.missed ?? []) this.#wishes.log(room)?.missed();
-		for (const ticks of push.ticks ?? []) this.#receipts.push(ticks);
-		for (const own of push.reacted ?? []) this.#wishes.log(own.room)?.reacted(own);
-		for (const piece of push.append ?? []) this.#wishes.log(piece.room)?.piece(piece);
-		for (const room of push.expelled ?? []) this.#wishes.again(room);
-		for (const cast of push.cast ?? []) this.#emit("cast", cast);
-	}
-	#self(self) {
-		if (!self) return;
-		this.#claims.see(self.claims);
-		const ver = this.me?.presence?.ver;
-		if (ver && self.presence?.ver && compare(self.presence.ver, ver) < 0) return;
-		this.me = self;
-		this.#toldAt = Date.now();
-		this.#emit("self", self);
-	}
-	/** Answers a ping: with an ack if one is due, as any frame will do. */
-	#pong(conn) {
-		const ack = conn === this.#session.conn && this.#outbox?.owed();
-		return ack ? { ack } : {};
-	}
-	#ack() {
-		const { conn } = this.#session;
-		const ack = conn && this.#outbox?.owed();
-		if (ack) conn.send({ ack });
-	}
-	#listen() {
-		this.#unlisten.abort();
-		this.#unlisten = new AbortController();
-		listen({
-			input: this.#options.trackActivity ? () => this.activity() : void 0,
-			visibility: () => this.#visibility(),
-			change: () => this.#session.check(),
-			hide: (kept) => {
-				this.#tab.release();
-				this.#conversations.end();
-				this.#session.drop(kept ? void 0 : 1001);
-				this.#session.say({ state: "idle" });
-			},
-			back: () => {
-				this.connect().catch(() => {});
-			}
-		}, this.#unlisten.signal);
-	}
-	#visibility() {
-		const { conn } = this.#session;
-		if (!conn || conn.inactive === hidden()) return;
-		conn.inactive = hidden();
-		conn.send({ client_state: { inactive: hidden() } });
-	}
-	#error(error) {
-		this.#emit("error", asError(error));
-	}
-	#emit(type, detail) {
-		this.dispatchEvent(new CustomEvent(type, { detail }));
+		return this.#client.session.call(method, params, onPart);
 	}
 };
 export { Muster, MusterError, Outbox, Room, View, backoff, compare, decode, messageId, portions, positionIn, verdict };

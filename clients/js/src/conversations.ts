@@ -188,7 +188,7 @@ export class Conversations {
     }
     this.#on.stands(c);
     const [of, offset] = shown ? [shown.epoch, shown.read] : (this.#before[room] ?? ["", 0]);
-    // the server keeps this lazily: a crash may take it back
+    // a restore from a backup may take it back
     const known = !of || of === epoch ? Math.min(offset, head) : 0;
     const odd = read < known || (shown?.epoch === epoch && head < shown.head);
     if (sure ? read < known && said < known : odd) this.#owe(room, Math.max(read, known));
