@@ -23,7 +23,9 @@ func (l *ledger) ends(room, user string, in bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	t := l.room(room).of(user)
-	t.in = in
+	if t.in = in; !in {
+		t.left++
+	}
 	t.turn++
 }
 
@@ -99,24 +101,29 @@ func (e *entry) apply(in map[string]bool) {
 	}
 }
 
-// outsiders: who was removed writes nothing, and is told of no entry behind the one that says so.
+// outsiders: who was removed writes nothing, and is told of no entry behind the one that says so. All before that one
+// it could read while it belonged, also what was said in an earlier absence, and such a page may come late.
 func (l *ledger) outsiders(id string, r *roomLog) {
-	told := map[uint64][]string{}
-	for user, t := range r.people {
-		for _, offset := range t.after {
-			told[offset] = append(told[offset], user)
-		}
-	}
-	in := map[string]bool{}
+	in, removed := map[string]bool{}, map[string][]uint64{}
 	for i, e := range r.entries {
-		for _, user := range told[uint64(i+1)] {
-			if !in[user] {
-				l.members.fail("%s was told entry %d of %s, and had been removed before", user, i+1, id)
-			}
+		if e == nil {
+			continue
 		}
-		if e != nil && e.body != "" && e.from != "" && !in[e.from] {
+		if e.body != "" && e.from != "" && !in[e.from] {
 			l.members.fail("%s wrote entry %d of %s, and was no member", e.from, i+1, id)
 		}
+		for user, role := range e.members {
+			if role == "" && in[user] {
+				removed[user] = append(removed[user], uint64(i+1))
+			}
+		}
 		e.apply(in)
+	}
+	for user, t := range r.people {
+		for _, told := range t.after {
+			if at := removed[user]; told.removal > len(at) || told.offset > at[told.removal-1] {
+				l.members.fail("%s was told entry %d of %s, and had been removed before", user, told.offset, id)
+			}
+		}
 	}
 }

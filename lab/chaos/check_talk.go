@@ -51,9 +51,16 @@ type talking struct {
 	heard uint64 // how far it was told the log
 	in    bool   // whether it belongs to the room, as acknowledged last
 	turn  int    // odd while that changes
-	after []uint64
+	left  int    // how often it was removed
+	after []late
 	marks []position
 	shown []position
+}
+
+// late is an entry that somebody was told while it was no member, after its removal of that number.
+type late struct {
+	offset  uint64
+	removal int
 }
 
 // said is a message that was acknowledged.
@@ -105,7 +112,7 @@ func (l *ledger) heard(reader, room string, offset uint64, e *entry) {
 	}
 	t.heard = max(offset, t.heard)
 	if t.out() {
-		t.after = append(t.after, offset)
+		t.after = append(t.after, late{offset, t.left})
 	}
 	for uint64(len(r.entries)) < offset {
 		r.entries = append(r.entries, nil)

@@ -39,6 +39,20 @@ func remove(l *ledger) {
 	l.heard("ann", talkOne, 3, &entry{members: map[string]string{"bob": ""}})
 }
 
+// twiceOut has bob removed, added and removed again, and only then told what it asked for in between.
+func twiceOut(l *ledger) {
+	remove(l)
+	l.heard("ann", talkOne, 4, &entry{from: "ann", body: "b"})
+	for i, role := range []string{"member", ""} {
+		l.begins(talkOne, "bob")
+		l.ends(talkOne, "bob", role != "")
+		l.heard("ann", talkOne, uint64(5+i), &entry{members: map[string]string{"bob": role}})
+	}
+	for offset := uint64(3); offset <= 6; offset++ {
+		l.heard("bob", talkOne, offset, l.room(talkOne).entries[offset-1])
+	}
+}
+
 // Each way in which a room can be wrong is seen.
 func TestLedger(t *testing.T) {
 	b := &entry{from: "ann", body: "b"}
@@ -71,6 +85,11 @@ func TestLedger(t *testing.T) {
 			remove(l)
 			both(l, 4, b)
 		}, "bob was told entry 4 of talk:1, and had been removed"},
+		"a late page": {func(l *ledger) { members, reads.Unread = members[:1], 2; twiceOut(l) }, ""},
+		"reads on after a late page": {func(l *ledger) {
+			twiceOut(l)
+			both(l, 7, &entry{from: "ann", body: "c"})
+		}, "bob was told entry 7 of talk:1, and had been removed"},
 		"reads a page": {
 			func(l *ledger) { remove(l); l.answered(talkOne, "bob", 4, "it", true) }, "and was removed",
 		},
