@@ -10,4 +10,6 @@
 // The first event after a quiet time goes at once; what follows within 500 ms goes together.
 //
 // Each shard tries its own batch again. What an answer says of the receiver as a whole holds for all shards of a node.
+//
+// Feed (the workers and cursors) and Gate (what holds for a receiver as a whole) serve package webpush, too.
 package hooks

@@ -65,7 +65,7 @@ func Example() {
 	// Output:
 	// 12-1-7 user.online alice
 	// <nil>
-	// the webhook answered 401
+	// the receiver answered 401
 }
 
 var fenced = regexp.MustCompile("(?s)```(json|go)\n(.*?)```")

@@ -8,6 +8,37 @@ import (
 	"time"
 )
 
+// Gate lets requests go to one receiver: not too many at once, and none while it wants to be left alone.
+type Gate struct {
+	slots    chan struct{}
+	endpoint endpoint
+}
+
+// NewGate makes a gate for so many requests at once.
+func NewGate(parallel int) *Gate { return &Gate{slots: make(chan struct{}, parallel)} }
+
+// Pass makes a request, unless that is Held; either way it says how long the receiver wants to be left alone. id is the
+// same at each try.
+func (g *Gate) Pass(
+	ctx context.Context, id string, request func() (retryAfter time.Duration, err error),
+) (retryAfter time.Duration, err error) {
+	select {
+	case g.slots <- struct{}{}:
+		defer func() { <-g.slots }()
+	case <-ctx.Done():
+		return 0, ctx.Err()
+	}
+	pass, rest, err := g.endpoint.enter(ctx)
+	if err != nil {
+		return rest, err
+	}
+	defer func() { g.endpoint.leave(pass, id, err, retryAfter, cap(g.slots)) }()
+	return request()
+}
+
+// Held reports that a request was not made, because of how another one ended.
+func Held(err error) bool { return errors.As(err, new(held)) }
+
 // endpoint is what is known of the receiver as a whole. An answer that means it, and not the one request, holds for
 // all: 410 for good, others for a time. When that is over one request goes alone, and the others follow unless it is
 // refused in the same way.

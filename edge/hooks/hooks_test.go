@@ -235,7 +235,7 @@ func TestBackOff(t *testing.T) {
 	for n, most := range map[int]time.Duration{-1: firstPause, 0: firstPause, 1: firstPause, 2: 2 * firstPause, 8: 128 * firstPause, 9: longPause, 1000: longPause} {
 		top := time.Duration(0)
 		for range 200 {
-			b := backOff(n)
+			b := BackOff(n)
 			if b < time.Millisecond || b > most {
 				t.Fatalf("%d: %v", n, b)
 			}

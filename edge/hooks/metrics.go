@@ -37,7 +37,7 @@ func newMetrics(r prometheus.Registerer, d *Dispatcher) (*metrics, error) {
 	}
 	lag := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "muster_hooks_lag_seconds", Help: "Age of the oldest event that the webhook has yet to take.",
-	}, d.lag)
+	}, d.Lag)
 	for _, outcome := range []string{"delivered", "dead"} {
 		m.events.WithLabelValues(outcome)
 	}
@@ -61,7 +61,7 @@ func (m *metrics) unregister() {
 }
 
 func (m *metrics) request(err error, took time.Duration) {
-	if errors.As(err, new(held)) {
+	if Held(err) {
 		return
 	}
 	m.seconds.Observe(took.Seconds())
@@ -72,20 +72,4 @@ func (m *metrics) request(err error, took time.Duration) {
 		status = "error"
 	}
 	m.requests.WithLabelValues(status).Inc()
-}
-
-// lag is the age of the oldest event that waits, in seconds.
-func (d *Dispatcher) lag() float64 {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	oldest := int64(0)
-	for _, w := range d.workers {
-		if at := w.oldest.Load(); at != 0 && (oldest == 0 || at < oldest) {
-			oldest = at
-		}
-	}
-	if oldest == 0 {
-		return 0
-	}
-	return max(time.Since(time.UnixMilli(oldest)).Seconds(), 0)
 }

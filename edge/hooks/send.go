@@ -23,11 +23,10 @@ type sender struct {
 	url     string
 	keys    []*standardwebhooks.Webhook
 	client  *http.Client
-	slots   chan struct{}
 	timeout time.Duration
 	now     func() time.Time
 
-	endpoint endpoint
+	*Gate
 }
 
 // newSender makes one whose requests tell the time of now; nil: time.Now.
@@ -40,7 +39,7 @@ func newSender(
 	if now == nil {
 		now = time.Now
 	}
-	s := &sender{url: to, slots: make(chan struct{}, parallel), timeout: timeout, now: now}
+	s := &sender{url: to, Gate: NewGate(parallel), timeout: timeout, now: now}
 	if len(secrets) == 0 {
 		return nil, errors.New("webhook: no secret to sign with")
 	}
@@ -95,22 +94,15 @@ func CheckSecret(secret string) error {
 // refused is an answer that is no 2xx.
 type refused struct{ status int }
 
-func (r *refused) Error() string { return fmt.Sprintf("the webhook answered %d", r.status) }
+func (r *refused) Error() string { return fmt.Sprintf("the receiver answered %d", r.status) }
 
 // post sends body once. After a refusal it says how long the other side wants to be left alone. An answer is read
 // into to, if that is not nil, up to a size.
 func (s *sender) post(ctx context.Context, id string, body []byte, to any, most int64) (retryAfter time.Duration, err error) {
-	select {
-	case s.slots <- struct{}{}:
-		defer func() { <-s.slots }()
-	case <-ctx.Done():
-		return 0, ctx.Err()
-	}
-	pass, rest, err := s.endpoint.enter(ctx)
-	if err != nil {
-		return rest, err
-	}
-	defer func() { s.endpoint.leave(pass, id, err, retryAfter, cap(s.slots)) }()
+	return s.Pass(ctx, id, func() (time.Duration, error) { return s.request(ctx, id, body, to, most) })
+}
+
+func (s *sender) request(ctx context.Context, id string, body []byte, to any, most int64) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(body))
@@ -137,10 +129,7 @@ func (s *sender) post(ctx context.Context, id string, body []byte, to any, most 
 	// What is left unread costs the connection, no more.
 	defer io.CopyN(io.Discard, resp.Body, 64<<10)
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-			now = date // by the clock that a date in Retry-After goes by
-		}
-		return wanted(resp.Header.Get("Retry-After"), now), &refused{resp.StatusCode}
+		return Refusal(resp, now)
 	}
 	if to == nil {
 		return 0, nil
@@ -157,6 +146,14 @@ func (s *sender) post(ctx context.Context, id string, body []byte, to any, most 
 		return 0, fmt.Errorf("the answer is not what was asked for: %w", err)
 	}
 	return 0, nil
+}
+
+// Refusal is an answer that is no 2xx as a Gate wants to hear of it.
+func Refusal(resp *http.Response, now time.Time) (retryAfter time.Duration, err error) {
+	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
+		now = date // by the clock that a date in Retry-After goes by
+	}
+	return wanted(resp.Header.Get("Retry-After"), now), &refused{resp.StatusCode}
 }
 
 // wanted reads Retry-After: seconds or a date.

@@ -276,13 +276,13 @@ func TestBoundsAndGaps(t *testing.T) {
 		if n := len(r.all().ids); n != 16 {
 			t.Fatalf("%d requests after a time-out", n)
 		}
-		if lag := d.lag(); lag < 15 || lag > 17 {
+		if lag := d.Lag(); lag < 15 || lag > 17 {
 			t.Fatalf("lag %v", lag)
 		}
 		r.set(nil)
 		rest(2 * time.Minute)
-		if d.lag() != 0 || len(r.all().taken) != link.Shards {
-			t.Fatalf("lag %v, %d taken", d.lag(), len(r.all().taken))
+		if d.Lag() != 0 || len(r.all().taken) != link.Shards {
+			t.Fatalf("lag %v, %d taken", d.Lag(), len(r.all().taken))
 		}
 		s.mu.Lock()
 		s.first[1] = 4

@@ -15,7 +15,7 @@ import (
 
 // worker sends the events of one shard, one batch at a time.
 type worker struct {
-	d     *Dispatcher
+	feed  *Feed
 	shard uint32
 	term  uint64
 
@@ -39,6 +39,12 @@ type rewind struct {
 // errBack ends what a worker does because it was sent back.
 var errBack = errors.New("hooks: sent back")
 
+// errPassed says of a batch that none of it was for the taker. That is not worth a write, but once in maxPassed events:
+// so many the next leader looks at again.
+var errPassed = errors.New("hooks: passed over")
+
+const maxPassed = 1000
+
 func (w *worker) run() {
 	defer w.oldest.Store(0)
 	w.load()
@@ -47,8 +53,8 @@ func (w *worker) run() {
 		case err == nil || errors.Is(err, errBack):
 			try = 0
 		case w.ctx.Err() == nil:
-			w.d.cfg.Log.Warn("webhook: the shard's events cannot be read now", "shard", w.shard, "error", err)
-			w.wait(backOff(try), false)
+			w.feed.log.Warn("the shard's events cannot be read now", "shard", w.shard, "error", err)
+			w.wait(BackOff(try), false)
 		}
 	}
 }
@@ -57,11 +63,11 @@ func (w *worker) run() {
 func (w *worker) load() {
 	for try := 1; w.ctx.Err() == nil; try++ {
 		var err error
-		if w.cursor, err = w.d.cfg.Source.HookCursor(w.shard); err == nil {
+		if w.cursor, err = w.feed.source.HookCursor(w.shard); err == nil {
 			return
 		}
 		select {
-		case <-time.After(backOff(try)):
+		case <-time.After(BackOff(try)):
 		case <-w.ctx.Done():
 		}
 	}
@@ -86,13 +92,17 @@ func (w *worker) step() error {
 			return err
 		}
 	}
-	dead, err := w.deliver(events, missed)
+	dead, err := w.feed.deliver(w, events, missed)
 	w.sent = time.Now()
-	if err != nil {
+	last := events[len(events)-1].Seq
+	switch {
+	case errors.Is(err, errPassed) && last/maxPassed == w.cursor/maxPassed:
+		w.cursor = last
+		return nil
+	case err != nil && !errors.Is(err, errPassed):
 		return err
 	}
-	last := events[len(events)-1].Seq
-	err = w.d.cfg.Source.SetHookCursor(w.shard, last, dead)
+	err = w.feed.source.SetHookCursor(w.shard, last, dead)
 	if err == nil || len(dead) == 0 {
 		w.cursor = last // what is taken is sent again by the next leader alone
 	}
@@ -106,7 +116,7 @@ type gap struct {
 }
 
 func (w *worker) read() (events []*link.Event, missed *gap, err error) {
-	events, first, err := w.d.cfg.Source.ReadEvents(w.shard, w.cursor, maxBatch)
+	events, first, err := w.feed.source.ReadEvents(w.shard, w.cursor, maxBatch)
 	if err != nil || len(events) == 0 {
 		return nil, nil, err
 	}
@@ -144,7 +154,7 @@ func (w *worker) rewind(seq uint64) error {
 	if seq >= w.cursor {
 		return nil
 	}
-	if err := w.d.cfg.Source.SetHookCursor(w.shard, seq, nil); err != nil {
+	if err := w.feed.source.SetHookCursor(w.shard, seq, nil); err != nil {
 		return err
 	}
 	w.cursor = seq
@@ -184,9 +194,9 @@ func (w *worker) encode(events []*link.Event, missed *gap) (id string, body []by
 	return fmt.Sprintf("%s_%d", b.Events[0].EventID, events[len(events)-1].Seq), body, err
 }
 
-// deliver sends a batch until it is taken, or has been refused for so long that it becomes dead letters.
-func (w *worker) deliver(events []*link.Event, missed *gap) (dead []*link.Event, err error) {
-	m, log := w.d.metrics, w.d.cfg.Log
+// send sends a batch until it is taken, or has been refused for so long that it becomes dead letters.
+func (d *Dispatcher) send(w *worker, events []*link.Event, missed *gap) (dead []*link.Event, err error) {
+	m, log := d.metrics, d.cfg.Log
 	id, body, err := w.encode(events, missed)
 	if err != nil {
 		log.Error("webhook: events that are not JSON become dead letters", "shard", w.shard, "id", id, "error", err)
@@ -202,7 +212,7 @@ func (w *worker) deliver(events []*link.Event, missed *gap) (dead []*link.Event,
 	}()
 	for try := 1; ; try++ {
 		began := time.Now()
-		retryAfter, err := w.d.sender.post(w.ctx, id, body, nil, 0)
+		retryAfter, err := d.sender.post(w.ctx, id, body, nil, 0)
 		m.request(err, time.Since(began))
 		if err == nil {
 			m.events.WithLabelValues("delivered").Add(float64(len(events)))
@@ -216,7 +226,7 @@ func (w *worker) deliver(events []*link.Event, missed *gap) (dead []*link.Event,
 		}
 		answer := (*refused)(nil)
 		gone := errors.As(err, &answer) && answer.status == http.StatusGone
-		held := errors.As(err, new(held))
+		held := Held(err)
 		if failing.IsZero() {
 			failing = began
 			m.failing.Inc()
@@ -227,14 +237,14 @@ func (w *worker) deliver(events []*link.Event, missed *gap) (dead []*link.Event,
 		if gone && !held {
 			log.Error("webhook: the receiver wants no more events; it is sent none until a restart, SIGHUP or a replay", "error", err)
 		}
-		if !gone && w.d.sender.now().Sub(newest) >= giveUp && time.Since(failing) >= patience {
+		if !gone && d.sender.now().Sub(newest) >= giveUp && time.Since(failing) >= patience {
 			log.Error("webhook: given up; see /v1/events/dead", "shard", w.shard, "events", len(events), "tries", try, "error", err)
 			m.events.WithLabelValues("dead").Add(float64(len(events)))
 			return events, nil
 		}
 		switch {
 		case !held:
-			retryAfter = max(backOff(try), min(retryAfter, giveUp))
+			retryAfter = max(BackOff(try), min(retryAfter, giveUp))
 		case try > 1: // this batch was refused itself: another one goes first
 			retryAfter += firstPause
 			fallthrough
@@ -247,9 +257,9 @@ func (w *worker) deliver(events []*link.Event, missed *gap) (dead []*link.Event,
 	}
 }
 
-// backOff is how long to wait after the n-th failure, from 1: at random up to 100 ms, then to twice as much each time,
+// BackOff is how long to wait after the n-th failure, from 1: at random up to 100 ms, then to twice as much each time,
 // up to 20 s.
-func backOff(n int) time.Duration {
+func BackOff(n int) time.Duration {
 	most := longPause
 	if n < 9 {
 		most = min(firstPause<<(max(n, 1)-1), longPause)
