@@ -64,6 +64,7 @@ the first core; the generator is pinned to the last.
 	f.DurationVar(&opt.Duration, "duration", 0, "length of each measured run (default: the scenario's own)")
 	f.BoolVar(&opt.Half, "half", false, "at half of the load at which the server is full")
 	f.StringVar(&opt.Only, "law", "", "growth: only this law")
+	f.StringVar(&opt.Part, "part", "", "room: only this one of large, paced, small, connect and pages")
 	f.IntVar(&opt.Cores, "cores", 0, "across: core processes (default 1); cluster: the most of them (default 9)")
 	f.IntVar(&opt.Edges, "edges", 0, "across: edge processes (default 1)")
 	f.StringArrayVar(&opt.Serve, "serve", nil, "one more flag for the child server, such as --serve=--gogc=50")

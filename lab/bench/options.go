@@ -22,6 +22,7 @@ type Options struct {
 	Duration time.Duration // of each measured run; 0: the scenario's own
 	Half     bool          // half of the load at which the server is full
 	Only     string        // growth: one law
+	Part     string        // room: one of its runs
 	Cores    int           // across: core processes, 0: 1; cluster: the most of them, 0: 9
 	Edges    int           // across: edge processes; 0: 1
 	Serve    []string      // more flags for the child

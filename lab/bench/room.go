@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -230,15 +231,20 @@ func (r *runner) room() error {
 	if r.opt.URL != "" {
 		return errors.New("room: it compares two servers of its own; leave --url out")
 	}
-	for _, part := range talks {
-		if err := r.talk(part); err != nil {
+	names := []string{"large", "paced", "small", "connect", "pages"}
+	if r.opt.Part != "" && !slices.Contains(names, r.opt.Part) {
+		return fmt.Errorf("room: --part is one of %s", strings.Join(names, ", "))
+	}
+	talk := func(i int) func() error { return func() error { return r.talk(talks[i]) } }
+	for i, run := range []func() error{talk(0), talk(1), talk(2), r.roomConnects, r.roomPages} {
+		if r.opt.Part != "" && r.opt.Part != names[i] {
+			continue
+		}
+		if err := run(); err != nil {
 			return err
 		}
 	}
-	if err := r.roomConnects(); err != nil {
-		return err
-	}
-	return r.roomPages()
+	return nil
 }
 
 // talk is one comparison with channels of Centrifugo that have history. Muster stores everything before it is told.
