@@ -5653,7 +5653,9 @@ type RoomCommand struct {
 	//	*RoomCommand_List
 	//	*RoomCommand_Update
 	What          isRoomCommand_What `protobuf_oneof:"what"`
-	Grace         *SessionGrace      `protobuf:"bytes,14,opt,name=grace,proto3" json:"grace,omitempty"` // with leave: what the grace of the session goes by, too; absent: only by the cause
+	Grace         *SessionGrace      `protobuf:"bytes,14,opt,name=grace,proto3" json:"grace,omitempty"`  // with leave: what the grace of the session goes by, too; absent: only by the cause
+	After         string             `protobuf:"bytes,15,opt,name=after,proto3" json:"after,omitempty"`  // with list: the page begins behind this user, …
+	Limit         uint32             `protobuf:"varint,16,opt,name=limit,proto3" json:"limit,omitempty"` // … and has at most so many; 0: as many as a page may have
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5785,6 +5787,20 @@ func (x *RoomCommand) GetGrace() *SessionGrace {
 		return x.Grace
 	}
 	return nil
+}
+
+func (x *RoomCommand) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *RoomCommand) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
 }
 
 type isRoomCommand_What interface {
@@ -6086,8 +6102,11 @@ type RoomReply struct {
 	Version       uint64                 `protobuf:"varint,7,opt,name=version,proto3" json:"version,omitempty"`
 	Occupants     []*Occupant            `protobuf:"bytes,8,rep,name=occupants,proto3" json:"occupants,omitempty"`
 	Count         uint32                 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`
-	Partial       bool                   `protobuf:"varint,10,opt,name=partial,proto3" json:"partial,omitempty"`             // some who are there may not have been announced yet; a RoomChange with all follows
-	InfoAt        int64                  `protobuf:"varint,11,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"` // after enter: since when the place says its info, Unix ms; the next leader is told it
+	Partial       bool                   `protobuf:"varint,10,opt,name=partial,proto3" json:"partial,omitempty"`                      // some who are there may not have been announced yet; a RoomChange with all follows
+	InfoAt        int64                  `protobuf:"varint,11,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"`          // after enter: since when the place says its info, Unix ms; the next leader is told it
+	Mode          string                 `protobuf:"bytes,12,opt,name=mode,proto3" json:"mode,omitempty"`                             // as of wire.RoomPush. After enter, occupants are then as RoomChange has them with all
+	More          bool                   `protobuf:"varint,13,opt,name=more,proto3" json:"more,omitempty"`                            // after list: there is another page
+	EnteredAt     int64                  `protobuf:"varint,14,opt,name=entered_at,json=enteredAt,proto3" json:"entered_at,omitempty"` // after enter: since when the user is an occupant, Unix ms
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6199,6 +6218,27 @@ func (x *RoomReply) GetInfoAt() int64 {
 	return 0
 }
 
+func (x *RoomReply) GetMode() string {
+	if x != nil {
+		return x.Mode
+	}
+	return ""
+}
+
+func (x *RoomReply) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+func (x *RoomReply) GetEnteredAt() int64 {
+	if x != nil {
+		return x.EnteredAt
+	}
+	return 0
+}
+
 type RoomChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -6208,7 +6248,8 @@ type RoomChange struct {
 	Update        []*Occupant            `protobuf:"bytes,5,rep,name=update,proto3" json:"update,omitempty"`
 	Leave         []*Occupant            `protobuf:"bytes,6,rep,name=leave,proto3" json:"leave,omitempty"`
 	Count         uint32                 `protobuf:"varint,7,opt,name=count,proto3" json:"count,omitempty"`
-	All           bool                   `protobuf:"varint,8,opt,name=all,proto3" json:"all,omitempty"` // enter lists every occupant; replaces what was known
+	All           bool                   `protobuf:"varint,8,opt,name=all,proto3" json:"all,omitempty"`  // enter lists every occupant; replaces what was known
+	Mode          string                 `protobuf:"bytes,9,opt,name=mode,proto3" json:"mode,omitempty"` // as of wire.RoomPush. With all, merged lists only those with a sight, counted nobody
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6297,6 +6338,13 @@ func (x *RoomChange) GetAll() bool {
 		return x.All
 	}
 	return false
+}
+
+func (x *RoomChange) GetMode() string {
+	if x != nil {
+		return x.Mode
+	}
+	return ""
 }
 
 // RoomSaid are new entries of the log of a room that lasts. It goes to edges with subscribers of the room.
@@ -8165,7 +8213,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05users\x18\x02 \x03(\tR\x05users\"5\n" +
 	"\rAnnounceAgain\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
-	"\x04user\x18\x02 \x01(\tR\x04user\"\xff\x02\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\"\xab\x03\n" +
 	"\vRoomCommand\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -8179,7 +8227,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05leave\x18\v \x01(\x0e2\x12.muster.link.CauseH\x00R\x05leave\x12\x14\n" +
 	"\x04list\x18\f \x01(\bH\x00R\x04list\x12/\n" +
 	"\x06update\x18\r \x01(\v2\x15.muster.link.OccupantH\x00R\x06update\x12/\n" +
-	"\x05grace\x18\x0e \x01(\v2\x19.muster.link.SessionGraceR\x05graceB\x06\n" +
+	"\x05grace\x18\x0e \x01(\v2\x19.muster.link.SessionGraceR\x05grace\x12\x14\n" +
+	"\x05after\x18\x0f \x01(\tR\x05after\x12\x14\n" +
+	"\x05limit\x18\x10 \x01(\rR\x05limitB\x06\n" +
 	"\x04what\"[\n" +
 	"\fSessionGrace\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\rR\x05class\x12\x1a\n" +
@@ -8204,7 +8254,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06reason\x18\b \x01(\rR\x06reason\x12\x14\n" +
 	"\x05sight\x18\t \x01(\x04R\x05sight\x12\x12\n" +
 	"\x04same\x18\n" +
-	" \x01(\bR\x04same\"\xb2\x02\n" +
+	" \x01(\bR\x04same\"\xf9\x02\n" +
 	"\tRoomReply\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x12\n" +
 	"\x04conn\x18\x02 \x01(\x04R\x04conn\x12\x10\n" +
@@ -8217,7 +8267,11 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05count\x18\t \x01(\rR\x05count\x12\x18\n" +
 	"\apartial\x18\n" +
 	" \x01(\bR\apartial\x12\x17\n" +
-	"\ainfo_at\x18\v \x01(\x03R\x06infoAt\"\xfd\x01\n" +
+	"\ainfo_at\x18\v \x01(\x03R\x06infoAt\x12\x12\n" +
+	"\x04mode\x18\f \x01(\tR\x04mode\x12\x12\n" +
+	"\x04more\x18\r \x01(\bR\x04more\x12\x1d\n" +
+	"\n" +
+	"entered_at\x18\x0e \x01(\x03R\tenteredAt\"\x91\x02\n" +
 	"\n" +
 	"RoomChange\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
@@ -8227,7 +8281,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06update\x18\x05 \x03(\v2\x15.muster.link.OccupantR\x06update\x12+\n" +
 	"\x05leave\x18\x06 \x03(\v2\x15.muster.link.OccupantR\x05leave\x12\x14\n" +
 	"\x05count\x18\a \x01(\rR\x05count\x12\x10\n" +
-	"\x03all\x18\b \x01(\bR\x03all\"\xb8\x01\n" +
+	"\x03all\x18\b \x01(\bR\x03all\x12\x12\n" +
+	"\x04mode\x18\t \x01(\tR\x04mode\"\xb8\x01\n" +
 	"\bRoomSaid\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x12\n" +

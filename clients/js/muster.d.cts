@@ -886,12 +886,14 @@ export interface RoomEnterReply {
     room: string;
     /** [term, version]; drop a push for this room that is not newer. Without it you are in the room, but who else is there is not known yet, as the room has just moved: keep what you know. A push with all follows, unless you are enter_only. */
     ver?: number[];
-    /** All of them, oneself too. */
+    /** All of them, oneself too; none if the mode is merged or counted. */
     occupants?: Occupant[];
     /** How many occupants the room has. */
     count?: number;
     /** Only inside ConnectReply: why this room could not be entered. */
     error?: Error;
+    /** As in RoomPush. */
+    mode?: "full" | "merged" | "counted";
 }
 /** RoomLeave ends the occupancy and the subscription, at once. */
 export interface RoomLeave {
@@ -900,14 +902,23 @@ export interface RoomLeave {
 /** RoomWindow lists the occupants of a room without entering it. */
 export interface RoomWindow {
     room: string;
+    /** Those whose ids come after this one: the last of the page before. */
+    after?: string;
+    /** At most so many; 500 if absent, and at most. A page ends at about 256 KiB. */
+    limit?: number;
 }
 export interface RoomWindowReply {
     room: string;
     /** [term, version] */
     ver?: number[];
+    /** By user. If the mode is merged or counted: as of the room's last tick. */
     occupants?: Occupant[];
     /** How many occupants the room has. */
     count?: number;
+    /** There is another page. */
+    more?: boolean;
+    /** As in RoomPush. */
+    mode?: "full" | "merged" | "counted";
 }
 /** RoomCreate makes a room that lasts: it has members and keeps what they say, whether or not somebody is there. Whoever makes it is its owner. */
 export interface RoomCreate {
@@ -1655,8 +1666,10 @@ export interface RoomPush {
     leave?: RoomLeft[];
     /** How many occupants the room has now. */
     count?: number;
-    /** enter lists every occupant: whoever is not in it has left. Sent after a fault in the cluster, when changes may have been lost. */
+    /** enter lists every occupant: whoever is not in it has left. Sent after a fault in the cluster, when changes may have been lost. With the mode merged or counted it lists nobody: read the names anew with room.window. */
     all?: boolean;
+    /** Of a room that lasts, by its size: full (every change), merged (the changes of a second; who was there before says room.window) or counted (the count every 2 s, names by room.window alone). */
+    mode?: "full" | "merged" | "counted";
 }
 /** RoomLeft is a user who left a room. */
 export interface RoomLeft {

@@ -1667,6 +1667,7 @@ func (x *RoomEnterReply) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"occupants":`, x.Occupants)
 	b = putNumber(b, start, `"count":`, x.Count)
 	b = putMessage(b, start, `"error":`, x.Error)
+	b = putString(b, start, `"mode":`, x.Mode)
 	return append(b, '}')
 }
 
@@ -1687,6 +1688,8 @@ func (x *RoomEnterReply) decodeJSON(d *jx.Decoder) error {
 				x.Error = v
 				f.end("error", v.decodeJSON(d))
 			}
+		case "mode":
+			f.str(5, "mode", &x.Mode)
 		default:
 			f.skip()
 		}
@@ -1726,6 +1729,8 @@ func (x *RoomWindow) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"after":`, x.After)
+	b = putNumber(b, start, `"limit":`, x.Limit)
 	return append(b, '}')
 }
 
@@ -1735,6 +1740,10 @@ func (x *RoomWindow) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "room":
 			f.str(0, "room", &x.Room)
+		case "after":
+			f.str(1, "after", &x.After)
+		case "limit":
+			number(&f, 2, "limit", &x.Limit)
 		default:
 			f.skip()
 		}
@@ -1753,6 +1762,8 @@ func (x *RoomWindowReply) AppendJSON(b []byte) []byte {
 	b = putNumbers(b, start, `"ver":`, x.Ver)
 	b = putMessages(b, start, `"occupants":`, x.Occupants)
 	b = putNumber(b, start, `"count":`, x.Count)
+	b = putBool(b, start, `"more":`, x.More)
+	b = putString(b, start, `"mode":`, x.Mode)
 	return append(b, '}')
 }
 
@@ -1768,6 +1779,10 @@ func (x *RoomWindowReply) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 2, "occupants", &x.Occupants)
 		case "count":
 			number(&f, 3, "count", &x.Count)
+		case "more":
+			f.boolean(4, "more", &x.More)
+		case "mode":
+			f.str(5, "mode", &x.Mode)
 		default:
 			f.skip()
 		}
@@ -4159,6 +4174,7 @@ func (x *RoomPush) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"leave":`, x.Leave)
 	b = putNumber(b, start, `"count":`, x.Count)
 	b = putBool(b, start, `"all":`, x.All)
+	b = putString(b, start, `"mode":`, x.Mode)
 	return append(b, '}')
 }
 
@@ -4180,6 +4196,8 @@ func (x *RoomPush) decodeJSON(d *jx.Decoder) error {
 			number(&f, 5, "count", &x.Count)
 		case "all":
 			f.boolean(6, "all", &x.All)
+		case "mode":
+			f.str(7, "mode", &x.Mode)
 		default:
 			f.skip()
 		}

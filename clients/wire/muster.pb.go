@@ -3601,12 +3601,14 @@ type RoomEnterReply struct {
 	// [term, version]; drop a push for this room that is not newer. Without it you are in the room, but who else is there is not
 	// known yet, as the room has just moved: keep what you know. A push with all follows, unless you are enter_only.
 	Ver []uint64 `protobuf:"varint,2,rep,packed,name=ver,proto3" json:"ver,omitempty"`
-	// All of them, oneself too.
+	// All of them, oneself too; none if the mode is merged or counted.
 	Occupants []*Occupant `protobuf:"bytes,3,rep,name=occupants,proto3" json:"occupants,omitempty"`
 	// How many occupants the room has.
 	Count uint32 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
 	// Only inside ConnectReply: why this room could not be entered.
-	Error         *Error `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"`
+	Error *Error `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"`
+	// As in RoomPush.
+	Mode          string `protobuf:"bytes,6,opt,name=mode,proto3" json:"mode,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3676,6 +3678,13 @@ func (x *RoomEnterReply) GetError() *Error {
 	return nil
 }
 
+func (x *RoomEnterReply) GetMode() string {
+	if x != nil {
+		return x.Mode
+	}
+	return ""
+}
+
 // RoomLeave ends the occupancy and the subscription, at once.
 type RoomLeave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3723,8 +3732,12 @@ func (x *RoomLeave) GetRoom() string {
 
 // RoomWindow lists the occupants of a room without entering it.
 type RoomWindow struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// Those whose ids come after this one: the last of the page before.
+	After string `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`
+	// At most so many; 500 if absent, and at most. A page ends at about 256 KiB.
+	Limit         uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3766,14 +3779,33 @@ func (x *RoomWindow) GetRoom() string {
 	return ""
 }
 
+func (x *RoomWindow) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *RoomWindow) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
 type RoomWindowReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	// [term, version]
-	Ver       []uint64    `protobuf:"varint,2,rep,packed,name=ver,proto3" json:"ver,omitempty"`
+	Ver []uint64 `protobuf:"varint,2,rep,packed,name=ver,proto3" json:"ver,omitempty"`
+	// By user. If the mode is merged or counted: as of the room's last tick.
 	Occupants []*Occupant `protobuf:"bytes,3,rep,name=occupants,proto3" json:"occupants,omitempty"`
 	// How many occupants the room has.
-	Count         uint32 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	Count uint32 `protobuf:"varint,4,opt,name=count,proto3" json:"count,omitempty"`
+	// There is another page.
+	More bool `protobuf:"varint,5,opt,name=more,proto3" json:"more,omitempty"`
+	// As in RoomPush.
+	Mode          string `protobuf:"bytes,6,opt,name=mode,proto3" json:"mode,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3834,6 +3866,20 @@ func (x *RoomWindowReply) GetCount() uint32 {
 		return x.Count
 	}
 	return 0
+}
+
+func (x *RoomWindowReply) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+func (x *RoomWindowReply) GetMode() string {
+	if x != nil {
+		return x.Mode
+	}
+	return ""
 }
 
 // RoomCreate makes a room that lasts: it has members and keeps what they say, whether or not somebody is there. Whoever makes it
@@ -8975,7 +9021,11 @@ type RoomPush struct {
 	// How many occupants the room has now.
 	Count uint32 `protobuf:"varint,6,opt,name=count,proto3" json:"count,omitempty"`
 	// enter lists every occupant: whoever is not in it has left. Sent after a fault in the cluster, when changes may have been lost.
-	All           bool `protobuf:"varint,7,opt,name=all,proto3" json:"all,omitempty"`
+	// With the mode merged or counted it lists nobody: read the names anew with room.window.
+	All bool `protobuf:"varint,7,opt,name=all,proto3" json:"all,omitempty"`
+	// Of a room that lasts, by its size: full (every change), merged (the changes of a second; who was there before says
+	// room.window) or counted (the count every 2 s, names by room.window alone).
+	Mode          string `protobuf:"bytes,8,opt,name=mode,proto3" json:"mode,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9057,6 +9107,13 @@ func (x *RoomPush) GetAll() bool {
 		return x.All
 	}
 	return false
+}
+
+func (x *RoomPush) GetMode() string {
+	if x != nil {
+		return x.Mode
+	}
+	return ""
 }
 
 // RoomLeft is a user who left a room.
@@ -9749,23 +9806,28 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0esubscribe_only\x18\x02 \x01(\bR\rsubscribeOnly\x12\x1d\n" +
 	"\n" +
 	"enter_only\x18\x03 \x01(\bR\tenterOnly\x12\x18\n" +
-	"\x04info\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x04info\"\xa7\x01\n" +
+	"\x04info\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x04info\"\xbb\x01\n" +
 	"\x0eRoomEnterReply\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x121\n" +
 	"\toccupants\x18\x03 \x03(\v2\x13.muster.v1.OccupantR\toccupants\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\rR\x05count\x12&\n" +
-	"\x05error\x18\x05 \x01(\v2\x10.muster.v1.ErrorR\x05error\"\x1f\n" +
+	"\x05error\x18\x05 \x01(\v2\x10.muster.v1.ErrorR\x05error\x12\x12\n" +
+	"\x04mode\x18\x06 \x01(\tR\x04mode\"\x1f\n" +
 	"\tRoomLeave\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\" \n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"L\n" +
 	"\n" +
 	"RoomWindow\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"\x80\x01\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\"\xa8\x01\n" +
 	"\x0fRoomWindowReply\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x121\n" +
 	"\toccupants\x18\x03 \x03(\v2\x13.muster.v1.OccupantR\toccupants\x12\x14\n" +
-	"\x05count\x18\x04 \x01(\rR\x05count\"\xa0\x01\n" +
+	"\x05count\x18\x04 \x01(\rR\x05count\x12\x12\n" +
+	"\x04more\x18\x05 \x01(\bR\x04more\x12\x12\n" +
+	"\x04mode\x18\x06 \x01(\tR\x04mode\"\xa0\x01\n" +
 	"\n" +
 	"RoomCreate\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1b\n" +
@@ -10171,7 +10233,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x12\n" +
 	"\x04kind\x18\x03 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04stop\x18\x04 \x01(\bR\x04stop\x12\x15\n" +
-	"\x06ttl_ms\x18\x05 \x01(\x04R\x05ttlMs\"\xdb\x01\n" +
+	"\x06ttl_ms\x18\x05 \x01(\x04R\x05ttlMs\"\xef\x01\n" +
 	"\bRoomPush\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x12)\n" +
@@ -10179,7 +10241,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06update\x18\x04 \x03(\v2\x13.muster.v1.OccupantR\x06update\x12)\n" +
 	"\x05leave\x18\x05 \x03(\v2\x13.muster.v1.RoomLeftR\x05leave\x12\x14\n" +
 	"\x05count\x18\x06 \x01(\rR\x05count\x12\x10\n" +
-	"\x03all\x18\a \x01(\bR\x03all\"N\n" +
+	"\x03all\x18\a \x01(\bR\x03all\x12\x12\n" +
+	"\x04mode\x18\b \x01(\tR\x04mode\"N\n" +
 	"\bRoomLeft\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12.\n" +
 	"\x06reason\x18\x02 \x01(\x0e2\x16.muster.v1.LeaveReasonR\x06reason\"a\n" +

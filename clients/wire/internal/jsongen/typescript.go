@@ -83,10 +83,16 @@ var always = map[string]string{
 	"TypingPush":         "user",
 }
 
-const states = "online away dnd invisible idle xa unavailable busy chat"
+const (
+	states = "online away dnd invisible idle xa unavailable busy chat"
+	modes  = "full merged counted"
+)
 
 // words are the values of strings that take no others, by field.
 var words = map[string]string{
+	"RoomEnterReply.mode":     modes,
+	"RoomPush.mode":           modes,
+	"RoomWindowReply.mode":    modes,
 	"Claim.source":            "manual call calendar game api",
 	"Claim.state":             states,
 	"Contact.action":          "subscribe approve deny unsubscribe remove",
