@@ -30,6 +30,7 @@ type Client struct {
 	socket        *socket       // nil while there is none
 	up            chan struct{} // closed when socket is set
 	session       Session
+	device        string // for the next connect
 	attempt       uint64
 	token         string
 	rooms         map[string]*Room
@@ -70,6 +71,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 		c.list = newList(c)
 	}
 	c.ctx, c.stop = context.WithCancel(context.Background())
+	c.device = o.DeviceID
 	c.view = newView(c.closed)
 	c.view.follows = o.Contacts
 	c.view.watch(o.Watch)

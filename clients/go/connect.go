@@ -85,7 +85,7 @@ func (c *Client) declare(token string) (*declaration, *wire.Command) {
 	d.inactive, d.active = c.inactive, c.active
 	idle := uint64(max(c.idle(), 0).Milliseconds())
 	connect := &wire.Connect{
-		Token: token, DeviceId: c.o.DeviceID, Class: wire.ParseDeviceClass(c.o.Class), SessionId: c.session.ID,
+		Token: token, DeviceId: c.device, Class: wire.ParseDeviceClass(c.o.Class), SessionId: c.session.ID,
 		Attempt: c.attempt, IdleMs: &idle, Away: c.away, Watch: d.watch[:d.first],
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
 	}
@@ -131,7 +131,10 @@ func (c *Client) adopt(s *socket, d *declaration, answer *wire.ConnectReply) {
 	} else {
 		close(c.up)
 	}
-	c.session = Session{ID: answer.GetSessionId(), User: answer.GetUser(), Node: answer.GetNode(), Resumed: answer.GetResumed()}
+	c.session = Session{
+		ID: answer.GetSessionId(), User: answer.GetUser(), Device: c.device, Node: answer.GetNode(),
+		Resumed: answer.GetResumed(),
+	}
 	c.clock, c.learned, c.ahead = instant(answer.GetServerAt()), time.Now(), 0
 	if !c.clock.IsZero() {
 		c.ahead = time.Until(c.clock)

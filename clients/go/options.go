@@ -23,7 +23,8 @@ type Options struct {
 	// one expires, and after the server refused one; then again and again, more and more slowly.
 	TokenFunc func(ctx context.Context) (string, error)
 	// DeviceID names the installation, [A-Za-z0-9._@+=-]{1,128}; keep it between runs.
-	// Default: a random one.
+	// Default: a random one. Clients that are given the same one live side by side: all but the newest add to it
+	// (see Session.Device), and each is given all entries of the outbox.
 	DeviceID string
 	// Class is desktop, mobile, web, tv or bot. Default: desktop.
 	Class string

@@ -99,6 +99,7 @@ type Outbox struct {
 	queue      []Delivery // the first one may be in the hands of the loop
 	lastQueued Position   // of the last one queued
 	anyOffset  bool       // the next entry may have any offset
+	strange    bool       // the server does not know this device yet: a position would mean a reset
 	era        int
 	done       Position // processed and saved, in the present era
 	acked      uint64   // offset that the server knows to be done
@@ -253,8 +254,19 @@ func (o *Outbox) owed() []byte {
 func (o *Outbox) declare() *wire.OutboxPosition {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	if o.strange {
+		o.declared = 0
+		return new(wire.OutboxPosition) // what was given already is dropped
+	}
 	o.declared = o.done.Offset
 	return &wire.OutboxPosition{Epoch: o.lastQueued.Epoch, Offset: o.declared}
+}
+
+// estrange notes that this is another device from the next connect on, at the same position.
+func (o *Outbox) estrange() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.strange, o.anyOffset = true, true
 }
 
 // move asks for a new socket, whose connect may find room to register this device.
@@ -286,6 +298,7 @@ func (o *Outbox) take(m *wire.OutboxPush) {
 		return
 	}
 	o.unanswered.Stop()
+	o.strange = false
 	if epoch := m.GetEpoch(); m.GetReset_() || o.lastQueued.Epoch != "" && epoch != o.lastQueued.Epoch {
 		o.lastQueued, o.anyOffset = Position{Epoch: epoch}, true
 		o.done, o.acked, o.highestGiven, o.sinceAck = o.lastQueued, 0, 0, 0

@@ -114,6 +114,7 @@ type Change struct {
 type Session struct {
 	ID      string
 	User    string
+	Device  string // Options.DeviceID, or what was made of it
 	Node    string
 	Resumed bool      // the earlier session went on, with its claims
 	Expires time.Time // of the token; zero if never

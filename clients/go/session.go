@@ -125,8 +125,7 @@ func (c *Client) abandon(old *socket) *socket {
 
 // endIfFinal ends the client if there is no use in going on after err.
 func (c *Client) endIfFinal(err error, newer bool) bool {
-	var closed *CloseError
-	if newer && errors.As(err, &closed) && closed.Code == wire.CloseReplaced {
+	if newer && replaced(err) {
 		return false // by the newer socket of this very client
 	}
 	c.dropToken(err)
@@ -137,7 +136,9 @@ func (c *Client) endIfFinal(err error, newer bool) bool {
 		<-c.ctx.Done() // Bye is about to close the client
 		return true
 	}
-	if final(err, c.renewable()) {
+	if replaced(err) {
+		c.stepAside()
+	} else if final(err, c.renewable()) {
 		c.o.Logger.Warn("muster: gave up", "error", err)
 		c.end(err)
 		return true

@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"strings"
 	"time"
 	"unicode"
@@ -133,10 +135,15 @@ func ValidUser(s string) bool {
 	return !unicode.IsSpace(first) && !unicode.IsSpace(last)
 }
 
-// OfDevice reports whether id names a device or one of its tabs: where an application gives all tabs of a browser one id, the
-// JavaScript client makes others of it with "=" and 16 hex digits after the first 100 bytes.
+// Beside makes an id for a client whose application gives the id of one device to several, such as to all tabs of a
+// browser: "=" and 16 hex digits after the first 100 bytes.
+func Beside(device string) string { return fmt.Sprintf("%s%016x", stem(device), rand.Uint64()) }
+
+func stem(device string) string { return device[:min(len(device), 100)] + "=" }
+
+// OfDevice reports whether id names a device, or one Beside it.
 func OfDevice(id, device string) bool {
-	tab, ok := strings.CutPrefix(id, device[:min(len(device), 100)]+"=")
+	tab, ok := strings.CutPrefix(id, stem(device))
 	return id == device || ok && len(tab) == 16 && strings.Trim(tab, "0123456789abcdef") == ""
 }
 
