@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -69,4 +70,20 @@ func TestOneDeviceIDForSeveralClients(t *testing.T) {
 		}
 	}
 	t.Error("the claim of the first is lost")
+}
+
+// A malformed id fails once, with its reason. The others are watched.
+func TestWatchWithMalformedIDs(t *testing.T) {
+	n := start(t, node.Config{})
+	ann := connect(t, n, "ann", muster.Options{})
+	connect(t, n, "bob", muster.Options{})
+	err := ann.Watch(t.Context(), "", "bob", "cat\n", "dan")
+	var refused *muster.Error
+	if !errors.As(err, &refused) || refused.Code != wire.CodeBadRequest || !strings.Contains(err.Error(), "user id") ||
+		fmt.Sprintf("%q", refused.Users) != `["" "cat\n"]` {
+		t.Errorf("%#v", err)
+	}
+	if all := ann.View().All(); len(all) != 2 || all[0].User != "bob" || all[1].User != "dan" {
+		t.Errorf("watched are %v", all)
+	}
 }

@@ -2,6 +2,7 @@ package muster
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"muster/clients/wire"
@@ -9,10 +10,9 @@ import (
 
 // Watch adds users to the view, and returns when their state is known or pending. They
 // stay watched across reconnects. If the server refuses, those not accepted yet are taken out again.
+// Malformed ids keep nobody else out: the *Error names them in Users.
 func (c *Client) Watch(ctx context.Context, users ...string) error {
-	if err := checkUsers(users); err != nil {
-		return err
-	}
+	users, malformed := sift(users)
 	added := c.view.watch(users)
 	for len(added) > 0 {
 		part := chunk(added)
@@ -25,7 +25,25 @@ func (c *Client) Watch(ctx context.Context, users ...string) error {
 		}
 		added = added[len(part):]
 	}
-	return nil
+	return malformed
+}
+
+// sift returns the ids that users can have, and an error that names the others.
+func sift(ids []string) (good []string, _ error) {
+	var bad []string
+	for _, id := range ids {
+		if wire.ValidUser(id) {
+			good = append(good, id)
+		} else {
+			bad = append(bad, id)
+		}
+	}
+	if bad == nil {
+		return good, nil
+	}
+	e := refusal(wire.CodeBadRequest.Error(fmt.Sprintf("%.140q is not a valid user id", bad[0]), 0))
+	e.Users = bad
+	return good, e
 }
 
 // Unwatch takes users out of the view, at once; View.Changes gives no Leave for them. With Options.Contacts, contacts stay.

@@ -25,7 +25,7 @@ type Error struct {
 	Message    string // for developers
 	Retryable  bool   // the same request may succeed later
 	RetryAfter time.Duration
-	Users      []string // of Block: whom this is about; all others are blocked. nil: nothing was done
+	Users      []string // of Block and Watch: whom this is about; for all others it was done. nil: for none
 }
 
 func (e *Error) Error() string {
