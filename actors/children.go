@@ -10,6 +10,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/room"
+	"muster/clients/wire"
 )
 
 var errNotCrash = errors.New("a panic outside a turn")
@@ -45,11 +46,18 @@ func (s *shardActor) roomFor(k presence.Key, now time.Time) *activation {
 	if s.settling || s.failures[of] != nil {
 		settle = now.Add(s.node.cfg.Presence.Settle)
 	}
-	a = &activation{key: k, room: &roomState{Room: room.New(s.node.cfg.Room, s.floor, settle)}}
+	a = &activation{key: k, room: &roomState{Room: room.New(s.roomConfig(k), s.floor, settle)}}
 	s.rooms[k] = a
 	s.start(a)
 	s.node.stats.Rooms.Add(1)
 	return a
+}
+
+// roomConfig lets rooms that last have any size.
+func (s *shardActor) roomConfig(k presence.Key) room.Config {
+	cfg := s.node.cfg.Room
+	cfg.Grows = wire.ValidRoom(k.User)
+	return cfg
 }
 
 // start spawns the activation as a child that fails to the shard actor. It is not in

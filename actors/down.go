@@ -163,7 +163,7 @@ func contactRow(to *link.ContactRow, r *presence.RelationRow) {
 func roomReply(c *link.RoomCommand, r *room.Reply) *link.Down {
 	return &link.Down{Body: &link.Down_Room{Room: &link.RoomReply{Call: c.GetCall(), Conn: c.GetConn(), App: c.GetApp(), Room: c.GetRoom(),
 		Code: link.Code(r.Code), Message: r.Message, Version: r.Version, Occupants: occupants(r.Occupants), Count: uint32(r.Count),
-		Partial: r.Partial, InfoAt: r.InfoAt}}}
+		Partial: r.Partial, InfoAt: r.InfoAt, EnteredAt: r.EnteredAt, Mode: r.Mode.String(), More: r.More}}}
 }
 
 func roomSend(k presence.Key, s room.Send) *link.Down {
@@ -172,7 +172,8 @@ func roomSend(k presence.Key, s room.Send) *link.Down {
 	}
 	c := s.Change
 	return &link.Down{Body: &link.Down_RoomChange{RoomChange: &link.RoomChange{App: k.App, Room: k.User, Version: c.Version,
-		Enter: occupants(c.Enter), Update: occupants(c.Update), Leave: occupants(c.Leave), Count: uint32(c.Count), All: c.All}}}
+		Enter: occupants(c.Enter), Update: occupants(c.Update), Leave: occupants(c.Leave), Count: uint32(c.Count), All: c.All,
+		Mode: c.Mode.String()}}}
 }
 
 func occupants(all []room.Occupant) []*link.Occupant {

@@ -2,6 +2,7 @@ package actors
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -175,7 +176,8 @@ func (s *shardActor) toRoom(m *link.Up, c *link.RoomCommand, now time.Time) {
 	if _, enters := in.(room.Enter); a == nil && !enters && !s.parked(core.Actor{Kind: link.KindRoom, Key: k}, now) {
 		// Nobody is there: no activation is needed to say so.
 		if c.GetCall() != 0 {
-			s.out.send(sender(m), roomReply(c, &room.Reply{Version: s.floor}))
+			nobody := room.New(s.roomConfig(k), s.floor, time.Time{}).Step(now, room.List{})
+			s.out.send(sender(m), roomReply(c, nobody.Reply))
 		}
 		return
 	}
@@ -198,7 +200,7 @@ func (s *shardActor) roomCommand(e presence.Edge, c *link.RoomCommand) room.Inpu
 		}
 		return in
 	case *link.RoomCommand_List:
-		return room.List{}
+		return room.List{After: c.After, Limit: int(min(c.Limit, math.MaxInt32))}
 	case *link.RoomCommand_Update:
 		o := w.Update
 		return room.Update{User: c.User, State: presence.State(o.GetState()), Version: version(o), Hidden: o.GetHidden(), Sight: o.GetSight()}

@@ -5,7 +5,6 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/clients/wire"
 )
 
 // linked announces a shard to the core that leads it and opens it: nothing else for (shard, term) goes before.
@@ -217,10 +216,11 @@ func (a *announcement) follows() {
 
 func (a *announcement) rooms() {
 	for key, r := range a.h.shards[a.n].rooms {
-		for i := range r.seats {
-			r.seats[i].unchecked = wire.ValidRoom(key.User)
-			c := r.seats[i].command(key.App, key.User, 0)
-			m := a.room(128 + len(c.App) + len(c.Room) + len(c.User) + len(c.Session) + len(r.seats[i].info))
+		for _, t := range r.seats {
+			a.h.serve(r, t)
+			t.unchecked = r.lasts
+			c := t.command(key.App, key.User, 0)
+			m := a.room(128 + len(c.App) + len(c.Room) + len(c.User) + len(c.Session) + len(t.info))
 			m.Rooms = append(m.Rooms, c)
 		}
 	}

@@ -51,7 +51,7 @@
 //	interest.go, collector.go, follow.go, links.go             who watches whom, answers for them, what cores say
 //	fanout.go, convert.go, frame.go                            a change on its way to many sockets
 //	sequencer.go                                               the one way out to a client
-//	rooms.go, sight.go                                         who is in a room, and who sees whom there
+//	rooms.go, sight.go, window.go, sweep.go                    who is in a room, who sees whom, and how all are told
 //	lasting.go, largerooms.go, cast.go, check.go               what rooms that last say, and may be told
 //	conversations.go, followers.go, scatter.go                 who follows them; what asks several shards
 package edge

@@ -265,6 +265,10 @@ func (h *hub) takeRelayed(m any) {
 		h.release(m.q, m.bad)
 	case *listDue:
 		h.converseAgain(m.s)
+	case sweepDue:
+		h.sweepOn(m.room)
+	case castsDue:
+		h.castGathered(m.room)
 	case turnDue:
 		h.takeTurn(m.room)
 	}

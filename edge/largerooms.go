@@ -26,7 +26,7 @@ func (h *hub) tellInTurn(f *followed) {
 func (h *hub) takeTurn(f *followed) {
 	f.turn = (f.turn + 1) % largeTurns
 	for _, who := range f.followers {
-		if who.s.idx%largeTurns == uint32(f.turn) {
+		if who.s.idx%largeTurns == uint32(f.turn) && !h.seated(f.key, who.s) {
 			h.fallBehind(f.key, who.s)
 		}
 	}

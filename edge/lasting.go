@@ -32,7 +32,10 @@ func (h *hub) said(n uint32, m *link.RoomSaid) {
 		h.showPiece(n, key, push)
 	case m.Withheld:
 		h.say(key)
-		h.eachHearer(key, m.Large, func(s *socket) { h.fallBehind(key, s) })
+		h.eachHearer(key, m.Large, func(s *socket) []byte {
+			h.fallBehind(key, s)
+			return nil
+		})
 	case m.User != "":
 		h.say(key)
 		cast := newBroadcast(push)
@@ -48,8 +51,8 @@ func (h *hub) said(n uint32, m *link.RoomSaid) {
 func (h *hub) sayAlone(key presence.Key, user string, cast *broadcast) {
 	f := h.followedRoom(key)
 	for _, s := range h.edge.sessionsOf(presence.Key{App: key.App, User: user}) {
-		if h.follower(f, s).hears() || len(cast.push.Conversations) == 0 && h.seated(key, s) {
-			h.tellOfRoom(key, s, cast)
+		if seated := h.seated(key, s); h.follower(f, s).hears() || len(cast.push.Conversations) == 0 && seated {
+			s.show(h.entriesFor(key, s, cast))
 		}
 	}
 }
@@ -102,13 +105,13 @@ func (h *hub) say(key presence.Key) {
 		h.sayAt = 0
 	}
 	cast := newBroadcast(&wire.Push{Messages: b.messages})
-	h.eachHearer(key, b.large, func(s *socket) { h.tellOfRoom(key, s, cast) })
+	h.eachHearer(key, b.large, func(s *socket) []byte { return h.entriesFor(key, s, cast) })
 }
 
 func (f *follower) hears() bool { return f != nil && f.admitted }
 
-// eachHearer visits the sessions that are to be told at once what a room says, each once.
-func (h *hub) eachHearer(key presence.Key, large bool, tell func(*socket)) {
+// eachHearer tells the sessions that are to hear at once what a room says, each once.
+func (h *hub) eachHearer(key presence.Key, large bool, frame func(*socket) []byte) {
 	sh := h.shards[roomShard(key)]
 	switch f := sh.followed[key]; {
 	case f == nil:
@@ -117,27 +120,28 @@ func (h *hub) eachHearer(key presence.Key, large bool, tell func(*socket)) {
 	default:
 		for _, who := range f.followers {
 			if who.admitted {
-				tell(who.s)
+				who.s.show(frame(who.s))
 			}
 		}
 	}
 	if r, f := sh.rooms[key], sh.followed[key]; r != nil {
-		for _, t := range r.seats {
-			if s := h.edge.sockets.byConn(t.conn); s != nil && t.hears() && (large || !h.follower(f, s).hears()) {
-				tell(s)
+		h.tellSeats(r, func(_ *seat, s *socket) []byte {
+			if !large && h.follower(f, s).hears() {
+				return nil
 			}
-		}
+			return frame(s)
+		})
 	}
 }
 
-// seated reports that a session has entered a room, and hears it.
+// seated reports that a session has entered a room, and hears it. It has then had what all were told before.
 func (h *hub) seated(key presence.Key, s *socket) bool {
-	r := h.shards[roomShard(key)].rooms[key]
-	return r != nil && slices.ContainsFunc(r.seats, func(t *seat) bool { return t.conn == s.conn && t.hears() })
+	t := h.seatOf(h.shards[roomShard(key)].rooms[key], s.conn)
+	return t != nil && t.hears()
 }
 
-// tellOfRoom writes to a session, unless it does not keep up.
-func (h *hub) tellOfRoom(key presence.Key, s *socket, cast *broadcast) {
+// entriesFor is the frame to write to a session now; nil if it does not keep up, or gets it with something else.
+func (h *hub) entriesFor(key presence.Key, s *socket, cast *broadcast) []byte {
 	switch {
 	case s.phase() >= closing:
 	case s.out.busy() || len(h.behind[s]) > 0:
@@ -145,8 +149,9 @@ func (h *hub) tellOfRoom(key presence.Key, s *socket, cast *broadcast) {
 	case h.pend[s.idx].answers(): // one write with what else there is, such as the answer to who has said it
 		h.post(s, cast.frame())
 	default:
-		cast.to(s)
+		return cast.frame()
 	}
+	return nil
 }
 
 // fallBehind notes that a session has missed something of a room. It is told so when it takes frames, and reads the
@@ -189,19 +194,34 @@ func (h *hub) admission(n uint32, m *link.Admission) {
 		return
 	}
 	h.say(key)
-	admitted, expelled := visibleSet(m.Admitted), visibleSet(m.Expelled)
-	for _, t := range slices.Clone(r.seats) {
-		switch s := h.edge.sockets.byConn(t.conn); {
-		case s == nil:
-		case expelled[t.user]:
-			h.vacate(key, t.conn)
-			h.pass(s.home(), &notEntered{s, key.User, t.enter})
-			h.up(n, &link.Up{Body: &link.Up_Room{Room: t.leave(key, link.Cause_BYE)}})
-			s.push(&wire.Push{Expelled: []string{m.Room}})
-		case admitted[t.user] && t.unchecked:
-			if t.unchecked = false; t.subscribe {
-				h.fallBehind(key, s)
-			}
+	for _, user := range m.Expelled {
+		for _, t := range h.seatsOf(r, presence.Key{App: m.App, User: user}) {
+			h.expel(n, key, t)
 		}
+	}
+	if len(m.Admitted) == 0 {
+		return
+	}
+	admitted, back := visibleSet(m.Admitted), map[*seat]bool{}
+	for _, t := range r.seats {
+		if t.unchecked && admitted[t.user] {
+			h.serve(r, t)
+			t.unchecked, back[t] = false, true
+		}
+	}
+	h.tellSeats(r, func(t *seat, s *socket) []byte {
+		if back[t] {
+			h.fallBehind(key, s)
+		}
+		return nil
+	})
+}
+
+func (h *hub) expel(n uint32, key presence.Key, t *seat) {
+	if s := h.edge.sockets.byConn(t.conn); s != nil {
+		h.vacate(key, t.conn)
+		h.pass(s.home(), &notEntered{s, key.User, t.enter})
+		h.up(n, &link.Up{Body: &link.Up_Room{Room: t.leave(key, link.Cause_BYE)}})
+		s.push(&wire.Push{Expelled: []string{key.User}})
 	}
 }

@@ -1,8 +1,10 @@
 package edge
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -20,8 +22,13 @@ type roomSeat struct {
 
 // roomHere is a room that sessions of this edge are in, of the hub of its shard.
 type roomHere struct {
+	sweep
 	seats []*seat
-	steps []step // that wait, in order
+	at    map[uint64]int // by conn
+	steps []step         // that wait, in order
+	lasts bool
+	mode  string           // as the core said last
+	casts []*wire.CastPush // of a large room: that wait for their turn
 }
 
 type seat struct {
@@ -40,6 +47,7 @@ type seat struct {
 	sees      map[string]lastSight // occupants who are not seen alike by all; nil for most
 	blind     uint32               // of these, those whom it does not see at all
 	listed    bool                 // it was told who is there: sees and blind hold
+	served    uint64               // the first of what all are told that it has not had
 	before    *seat                // until the core has answered: what the session has if the enter fails
 }
 
@@ -68,11 +76,6 @@ type (
 		room  string
 		cause link.Cause
 		grace *link.SessionGrace // nil: only by the cause
-	}
-	listing struct {
-		s    *socket
-		id   uint64
-		room string
 	}
 	showing struct { // an occupant's public state has changed
 		s     *socket
@@ -141,28 +144,27 @@ func (h *hub) enterHere(m *entering) {
 	sh := h.shards[n]
 	r := sh.rooms[key]
 	if r == nil {
-		r = &roomHere{}
+		r = &roomHere{at: map[uint64]int{}, lasts: wire.ValidRoom(m.room)}
 		sh.rooms[key] = r
 	}
 	t := m.seat
-	r.take(&t)
-	t.unchecked = wire.ValidRoom(m.room) && (t.before == nil || t.before.unchecked)
+	h.takeSeat(r, &t)
+	t.unchecked = r.lasts && (t.before == nil || t.before.unchecked)
 	call := h.expect(n, long, func(d *link.Down) {
-		if _, err := roomReply(m.room, d); err != nil {
+		if roomError(d) != nil {
 			h.giveBack(m.s, key, &t)
 		} else {
 			h.say(key) // what it has said before is not for this session
+			h.seatOf(r, t.conn)
 			t.unchecked = false
 		}
 		t.before = nil
 		t.infoAt = d.GetRoom().GetInfoAt()
 		t.learn(d.GetRoom().GetOccupants())
-		h.listTo(m.s, r, m.room, d, func(reply *wire.RoomWindowReply, err *wire.Error, known map[string]lastSight) {
-			if reply.Ver != nil {
-				t.sees, t.blind = known, blocked(known)
-			}
-			t.listed = true
-			h.entered(m, reply, err)
+		t.since = cmp.Or(d.GetRoom().GetEnteredAt(), t.since)
+		h.listTo(m.s, r, d, func(found sights) {
+			h.seatOf(r, t.conn)
+			h.entered(m, t.begin(r, m.room, d, found))
 		})
 	})
 	if !h.up(n, &link.Up{Body: &link.Up_Room{Room: t.command(key.App, m.room, call)}}) {
@@ -170,35 +172,42 @@ func (h *hub) enterHere(m *entering) {
 	}
 }
 
+// begin words the core's answer to an enter, and notes what the seat has been told by it.
+func (t *seat) begin(r *roomHere, room string, d *link.Down, found sights) *wire.RoomEnterReply {
+	t.listed = true
+	reply, is := &wire.RoomEnterReply{Room: room, Error: roomError(d)}, d.GetRoom()
+	if reply.Error != nil || is.Partial { // the client keeps what it knows until the push that lists everybody
+		return reply
+	}
+	r.mode = is.Mode
+	reply.Ver, reply.Mode = []uint64{d.Term, is.Version}, is.Mode
+	reply.Occupants = occupantsOf(t.see(is.Mode, is.Occupants, found))
+	reply.Count = is.Count - min(t.blind, is.Count)
+	return reply
+}
+
 // entered answers an enter, or adds the room to the answer to connect.
-func (h *hub) entered(m *entering, reply *wire.RoomWindowReply, err *wire.Error) {
-	room := &wire.RoomEnterReply{Room: m.room, Ver: reply.Ver, Occupants: reply.Occupants, Count: reply.Count, Error: err}
+func (h *hub) entered(m *entering, room *wire.RoomEnterReply) {
 	switch {
 	case m.gather != nil:
 		m.gather.entered(room)
 		m.gather.done(h)
-	case err != nil:
-		m.s.send(&wire.Reply{Id: m.id, Body: &wire.Reply_Error{Error: err}})
+	case room.Error != nil:
+		m.s.send(&wire.Reply{Id: m.id, Body: &wire.Reply_Error{Error: room.Error}})
 	default:
 		m.s.reply(&wire.Reply{Id: m.id, Body: &wire.Reply_RoomEnter{RoomEnter: room}})
 	}
 }
 
-// roomReply is what a client is told of a room; or the error.
-func roomReply(room string, d *link.Down) (*wire.RoomWindowReply, *wire.Error) {
-	w := &wire.RoomWindowReply{Room: room}
-	r := d.GetRoom()
-	if r == nil {
-		return w, wire.CodeMoving.Error("", retryMoving)
+// roomError is why a core has not done what it was asked of a room; nil if it has.
+func roomError(d *link.Down) *wire.Error {
+	switch r := d.GetRoom(); {
+	case r == nil:
+		return wire.CodeMoving.Error("", retryMoving)
+	case r.Code != link.Code_OK:
+		return publish.Refusal(r.Code).Error(r.Message, 0)
 	}
-	if r.Code != link.Code_OK {
-		return w, publish.Refusal(r.Code).Error(r.Message, 0)
-	}
-	if r.Partial {
-		return w, nil // the client keeps what it knows until the push that lists everybody
-	}
-	w.Ver, w.Occupants, w.Count = []uint64{d.Term, r.Version}, occupantsOf(r.Occupants), r.Count
-	return w, nil
+	return nil
 }
 
 func occupantsOf(list []*link.Occupant) []*wire.Occupant {
@@ -217,20 +226,15 @@ func (g *collector) entered(r *wire.RoomEnterReply) {
 	g.rooms = append(g.rooms, r)
 }
 
-func (r *roomHere) of(conn uint64) int {
-	return slices.IndexFunc(r.seats, func(t *seat) bool { return t.conn == conn })
-}
-
-// take puts a session in a seat instead of the one it has, if any.
-func (r *roomHere) take(t *seat) {
-	if i := r.of(t.conn); i >= 0 {
-		if t.before, r.seats[i], t.sees, t.blind = r.seats[i], t, r.seats[i].sees, r.seats[i].blind; t.before.occupy {
-			t.since = t.before.since
+// takeSeat puts a session in a seat instead of the one it has, if any.
+func (h *hub) takeSeat(r *roomHere, t *seat) {
+	if old := h.seatOf(r, t.conn); old != nil {
+		t.before, t.sees, t.blind, t.listed = old, old.sees, old.blind, old.listed && old.subscribe
+		if old.occupy {
+			t.since = old.since
 		}
-		t.listed = t.before.listed && t.before.subscribe
-		return
 	}
-	r.seats = append(r.seats, t)
+	r.put(t)
 }
 
 // learn notes when the user entered, if the list, which is by user, says so.
@@ -245,15 +249,12 @@ func (t *seat) learn(all []*link.Occupant) {
 // what holds.
 func (h *hub) giveBack(s *socket, key presence.Key, t *seat) {
 	r := h.shards[roomShard(key)].rooms[key]
-	if r == nil {
-		return
-	}
-	i := r.of(t.conn)
-	if i < 0 {
+	now := h.seatOf(r, t.conn)
+	if now == nil {
 		return // it has left since
 	}
-	if r.seats[i] != t { // it has entered again since: that one fails back to what was before this one
-		for later := r.seats[i]; later != nil; later = later.before {
+	if now != t { // it has entered again since: that one fails back to what was before this one
+		for later := now; later != nil; later = later.before {
 			if later.before == t {
 				later.before = t.before
 			}
@@ -265,7 +266,8 @@ func (h *hub) giveBack(s *socket, key presence.Key, t *seat) {
 		h.vacate(key, t.conn)
 		h.pass(s.home(), &notEntered{s, key.User, t.enter})
 	} else {
-		t.before.state, t.before.unchecked, r.seats[i] = t.state, t.unchecked, t.before
+		t.before.state, t.before.unchecked = t.state, t.unchecked
+		r.put(t.before)
 		c = t.before.command(key.App, key.User, 0)
 	}
 	h.up(roomShard(key), &link.Up{Body: &link.Up_Room{Room: c}})
@@ -275,15 +277,11 @@ func (h *hub) giveBack(s *socket, key presence.Key, t *seat) {
 func (h *hub) vacate(key presence.Key, conn uint64) *seat {
 	sh := h.shards[roomShard(key)]
 	r := sh.rooms[key]
-	if r == nil {
+	t := h.seatOf(r, conn)
+	if t == nil {
 		return nil
 	}
-	i := r.of(conn)
-	if i < 0 {
-		return nil
-	}
-	t := r.seats[i]
-	if r.seats = slices.Delete(r.seats, i, i+1); len(r.seats) == 0 {
+	if r.remove(t); len(r.seats) == 0 {
 		delete(sh.rooms, key)
 	}
 	return t
@@ -357,31 +355,6 @@ func (h *hub) leaveHere(m *leaving) {
 	}
 }
 
-func (h *hub) commandWindow(s *socket, c *wire.Command) *request.Fault {
-	room := c.GetRoomWindow().Room
-	h.pass(h.roomHub(s, room), &listing{s, c.Id, room})
-	return nil
-}
-
-func (h *hub) listHere(m *listing) {
-	key := presence.Key{App: m.s.user.key.App, User: m.room}
-	call := h.expect(roomShard(key), long, func(d *link.Down) {
-		h.listTo(m.s, &roomHere{}, m.room, d, func(reply *wire.RoomWindowReply, err *wire.Error, _ map[string]lastSight) {
-			if err != nil {
-				m.s.send(&wire.Reply{Id: m.id, Body: &wire.Reply_Error{Error: err}})
-				return
-			}
-			m.s.reply(&wire.Reply{Id: m.id, Body: &wire.Reply_RoomWindow{RoomWindow: reply}})
-		})
-	})
-	up := &link.Up{Body: &link.Up_Room{Room: &link.RoomCommand{
-		Call: call, App: key.App, Room: m.room, User: m.s.user.key.User, Conn: m.s.conn, What: &link.RoomCommand_List{List: true},
-	}}}
-	if !h.up(roomShard(key), up) {
-		h.answered(call, nil)
-	}
-}
-
 // relay tells the rooms a user is in what everyone may now see of it.
 func (h *hub) relay(u *local) {
 	told := make(map[string]bool)
@@ -408,6 +381,9 @@ func (h *hub) showHere(m *showing) {
 	var by *seat
 	for _, t := range r.seats {
 		if t.user == m.state.User && t.occupy {
+			if r.mode == wire.ModeCounted && t.state.Hidden && !m.state.Hidden { // it enters anew, and no push says so
+				t.since = time.Now().UnixMilli()
+			}
 			t.state, by = m.state, t
 		}
 	}

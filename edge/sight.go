@@ -57,7 +57,7 @@ func unlike(lists ...[]*link.Occupant) (users []string) {
 // next takes a step when it is its turn.
 func (h *hub) next(app string, r *roomHere, s step) {
 	if len(r.steps) == 0 && len(s.users) == 0 {
-		s.do(nil)
+		s.do(sights{})
 		return
 	}
 	if r.steps = append(r.steps, s); len(r.steps) == 1 {
@@ -81,7 +81,7 @@ func (h *hub) advance(app string, r *roomHere) {
 			return
 		}
 		r.steps = r.steps[1:]
-		s.do(nil)
+		s.do(sights{})
 	}
 }
 
@@ -185,22 +185,24 @@ func seenBy(user string, all []*link.Occupant, found sights) (list []*link.Occup
 	return list, known
 }
 
-// listTo words what a core says of a room for a socket, in its turn.
-func (h *hub) listTo(s *socket, r *roomHere, room string, d *link.Down,
-	then func(*wire.RoomWindowReply, *wire.Error, map[string]lastSight)) {
-	reply, err := roomReply(room, d)
-	all, user := d.GetRoom().GetOccupants(), s.user.key.User
-	if err != nil || reply.Ver == nil {
-		all = nil
+// listTo goes on with what a core says of a room for a socket in its turn, and when it is known what that sees.
+func (h *hub) listTo(s *socket, r *roomHere, d *link.Down, then func(sights)) {
+	var users []string
+	if is := d.GetRoom(); !is.GetPartial() {
+		users = unlike(is.GetOccupants())
 	}
-	by := func() []looker { return []looker{{user, s.user.hidden.Load()}} }
-	h.next(s.user.key.App, r, step{unlike(all), by, func(found sights) {
-		list, known := seenBy(user, all, found)
-		if known != nil {
-			reply.Occupants, reply.Count = occupantsOf(list), reply.Count-min(blocked(known), reply.Count)
-		}
-		then(reply, err, known)
-	}})
+	by := func() []looker { return []looker{{s.user.key.User, s.user.hidden.Load()}} }
+	h.next(s.user.key.App, r, step{users, by, then})
+}
+
+// see begins anew with a list of the whole room, and returns what the seat's user is told of it. That of a large room
+// is for the edge alone.
+func (t *seat) see(mode string, all []*link.Occupant, found sights) (list []*link.Occupant) {
+	list, t.sees = seenBy(t.user, all, found)
+	if t.blind = blocked(t.sees); isLarge(mode) {
+		return nil
+	}
+	return list
 }
 
 // blocked is how many occupants are not seen at all.
@@ -223,9 +225,9 @@ func (t *seat) asAll(c *link.RoomChange) bool {
 		!slices.ContainsFunc(c.Leave, known)
 }
 
-// own is a change as the seat's user sees it; nil if it sees none.
+// own is a change as the seat's user sees it.
 func (t *seat) own(c *link.RoomChange, found sights) *link.RoomChange {
-	out := &link.RoomChange{Room: c.Room, Version: c.Version, All: c.All}
+	out := &link.RoomChange{Room: c.Room, Version: c.Version, All: c.All, Mode: c.Mode}
 	for _, user := range unlike(c.Enter, c.Update) {
 		k := looked{user, t.user}
 		if _, ok := found[k]; !ok {
@@ -233,8 +235,7 @@ func (t *seat) own(c *link.RoomChange, found sights) *link.RoomChange {
 		}
 	}
 	if c.All {
-		out.Enter, t.sees = seenBy(t.user, c.Enter, found)
-		t.blind = blocked(t.sees)
+		out.Enter = t.see(c.Mode, c.Enter, found)
 		out.Count = c.Count - min(t.blind, c.Count)
 		return out
 	}
@@ -267,9 +268,6 @@ func (t *seat) own(c *link.RoomChange, found sights) *link.RoomChange {
 		}
 	}
 	t.blind = blocked(t.sees)
-	if len(out.Enter)+len(out.Update)+len(out.Leave) == 0 {
-		return nil
-	}
 	out.Count = c.Count - min(t.blind, c.Count)
 	return out
 }
@@ -288,42 +286,41 @@ func roomKey(c *link.RoomChange) string {
 
 // tellRoom tells the subscribers here of a change: most the same, and some what they see.
 func (h *hub) tellRoom(term uint64, r *roomHere, c *link.RoomChange, found sights) {
-	plain := len(unlike(c.Enter, c.Update)) == 0
+	plain, news := len(unlike(c.Enter, c.Update)) == 0, c.All || c.Mode != r.mode
+	r.mode = c.Mode
+	for _, o := range slices.Concat(c.Enter, c.Update) {
+		for _, t := range h.seatsOf(r, presence.Key{App: c.App, User: o.User}) {
+			t.since = o.EnteredAt
+		}
+	}
 	var all *broadcast
 	own := map[string]*broadcast{}
-	for _, t := range r.seats {
-		t.learn(c.Enter)
-		t.learn(c.Update)
-		s := h.edge.sockets.byConn(t.conn)
-		if !t.hears() || s == nil || s.phase() >= closing {
-			continue
-		}
+	h.tellSeats(r, func(t *seat, _ *socket) []byte {
 		if !t.listed && t.state.Sight != 0 && !c.All { // it may have a block there; the list that follows has this
-			continue
+			return nil
 		}
 		if plain && t.asAll(c) {
 			if all == nil {
 				all = newBroadcast(roomPush(term, c))
 			}
-			all.to(s)
-			continue
+			return all.frame()
 		}
 		mine := t.own(c, found)
-		if mine == nil {
-			continue
+		if !news && len(mine.Enter)+len(mine.Update)+len(mine.Leave) == 0 {
+			return nil
 		}
 		key := roomKey(mine)
 		if own[key] == nil {
 			own[key] = newBroadcast(roomPush(term, mine))
 		}
-		own[key].to(s)
-	}
+		return own[key].frame()
+	})
 }
 
 func roomPush(term uint64, c *link.RoomChange) *wire.Push {
 	p := &wire.RoomPush{
 		Room: c.Room, Ver: []uint64{term, c.Version}, Enter: occupantsOf(c.Enter), Update: occupantsOf(c.Update),
-		Count: c.Count, All: c.All,
+		Count: c.Count, All: c.All, Mode: c.Mode,
 	}
 	for _, o := range c.Leave {
 		p.Leave = append(p.Leave, &wire.RoomLeft{User: o.User, Reason: wire.LeaveReason(o.Reason)})

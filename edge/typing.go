@@ -123,19 +123,16 @@ func (h *hub) typingOut(n uint32, t *link.TypingOut) {
 		p.TtlMs = 0
 	}
 	cast := newBroadcast(&wire.Push{Typing: []*wire.TypingPush{p}})
-	show := func(s *socket) {
-		if s.phase() == live && !s.has(isInactive) && !s.out.busy() {
-			cast.to(s)
-		}
-	}
+	shows := func(s *socket) bool { return s.phase() == live && !s.has(isInactive) && !s.out.busy() }
 	if t.Room != "" {
 		if r := h.shards[n].rooms[presence.Key{App: t.App, User: t.Room}]; r != nil {
-			for _, seat := range r.seats {
+			h.tellSeats(r, func(seat *seat, s *socket) []byte {
 				known, unlike := seat.sees[t.User]
-				if s := h.edge.sockets.byConn(seat.conn); s != nil && seat.hears() && seat.user != t.User && (!unlike || known.Typing()) {
-					show(s)
+				if seat.user == t.User || unlike && !known.Typing() || !shows(s) {
+					return nil
 				}
-			}
+				return cast.frame()
+			})
 		}
 		return
 	}
@@ -147,8 +144,8 @@ func (h *hub) typingOut(n uint32, t *link.TypingOut) {
 	}
 	e := h.entry(ref)
 	for _, s := range u.conns() {
-		if r := e.row(s.idx); r != nil && r.mask()&uint32(presence.FieldTyping) != 0 {
-			show(s)
+		if r := e.row(s.idx); r != nil && r.mask()&uint32(presence.FieldTyping) != 0 && shows(s) {
+			cast.to(s)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-// Package room is the pure core of a small room: who is in it, what the others are
+// Package room is the pure core of a room: who is in it, what the others are
 // told, and when. It has no I/O, clock, goroutine, lock, log or randomness.
 //
 // A session enters to occupy (it is seen), to subscribe (it sees), or both. A user
@@ -16,4 +16,8 @@
 // What subscribers are told is the difference between what they were last told and
 // what is: per user the latest wins. The first change goes at once, what follows
 // within 100 ms is joined. Each edge with subscribers gets one message.
+//
+// A room that grows refuses nobody for its size, and changes its Mode instead. Beyond Full it is to everybody what it
+// was at its last tick: lists are pages of the roll, so that pages and changes fit together in whatever order they are
+// asked for, and no step costs more than a page but the tick.
 package room

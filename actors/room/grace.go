@@ -2,7 +2,7 @@ package room
 
 import (
 	"cmp"
-	"maps"
+	"container/heap"
 	"slices"
 	"time"
 
@@ -37,47 +37,69 @@ func (r *Room) lose(p *place, c core.Cause, grace time.Duration) {
 		r.end(p)
 		return
 	}
-	p.lost, p.until = true, r.now.Add(grace)
-	r.lost++
+	r.beginGrace(p, r.now.Add(grace))
 }
+
+func (r *Room) beginGrace(p *place, until time.Time) {
+	r.endGrace(p) // a goodbye may come with a grace of its own
+	p.lost, p.until = true, until
+	heap.Push(&r.lost, p)
+}
+
+func (r *Room) endGrace(p *place) {
+	if p.lost {
+		p.lost = false
+		heap.Remove(&r.lost, p.heapIndex)
+	}
+}
+
+// graces is a heap of places by the end of their grace.
+type graces []*place
+
+func (g graces) Len() int { return len(g) }
+
+func (g graces) Less(i, j int) bool {
+	return cmp.Or(g[i].until.Compare(g[j].until), bySession(g[i], g[j])) < 0
+}
+
+func (g graces) Swap(i, j int) {
+	g[i], g[j] = g[j], g[i]
+	g[i].heapIndex, g[j].heapIndex = i, j
+}
+
+func (g *graces) Push(x any) {
+	p := x.(*place)
+	p.heapIndex, *g = len(*g), append(*g, p)
+}
+
+func (g *graces) Pop() any {
+	*g = slices.Delete(*g, len(*g)-1, len(*g))
+	return nil
+}
+
+func bySession(a, b *place) int { return cmp.Compare(a.session, b.session) }
 
 // end removes a place.
 func (r *Room) end(p *place) {
-	if p.lost {
-		r.lost--
-	}
+	r.endGrace(p)
 	delete(r.places, p.session)
 	r.vacate(p, p.reason)
 }
 
 // expire ends the places whose grace is over, in the order in which it ran out.
 func (r *Room) expire() {
-	if r.lost == 0 {
-		return
-	}
-	var over []*place
-	for _, p := range r.places {
-		if p.lost && !p.until.After(r.now) {
-			over = append(over, p)
-		}
-	}
-	slices.SortFunc(over, func(a, b *place) int {
-		if c := a.until.Compare(b.until); c != 0 {
-			return c
-		}
-		return cmp.Compare(a.session, b.session)
-	})
-	for _, p := range over {
-		r.end(p)
+	for len(r.lost) > 0 && !r.lost[0].until.After(r.now) {
+		r.end(r.lost[0])
 	}
 }
 
 func (r *Room) extend(until time.Time) {
-	for _, p := range r.places {
-		if p.lost && p.until.Before(until) {
+	for _, p := range r.lost {
+		if p.until.Before(until) {
 			p.until = until
 		}
 	}
+	heap.Init(&r.lost)
 }
 
 // announce replaces what is known of an edge, which is to get everything.
@@ -97,9 +119,14 @@ func (r *Room) announce(in Announce) []core.Edge {
 
 // loseEdge takes the conns of an edge away, but for those of the sessions kept.
 func (r *Room) loseEdge(e core.Edge, kept map[string]bool, c core.Cause) {
-	for _, session := range slices.Sorted(maps.Keys(r.places)) {
-		if p := r.places[session]; p.conn.Holder() == e && !p.lost && !kept[session] {
-			r.lose(p, c, r.grace(c))
+	var lost []*place
+	for _, p := range r.places {
+		if p.conn.Holder() == e && !p.lost && !kept[p.session] {
+			lost = append(lost, p)
 		}
+	}
+	slices.SortFunc(lost, bySession)
+	for _, p := range lost {
+		r.lose(p, c, r.grace(c))
 	}
 }

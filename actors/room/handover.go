@@ -1,24 +1,15 @@
 package room
 
-import (
-	"maps"
-	"slices"
-)
+import "slices"
 
 // Leaving is what the room's next activation, on another node, is to be given, as no edge will announce it: the places
 // in grace, by session.
 func (r *Room) Leaving() (all []Handover) {
-	if r.lost == 0 {
-		return nil
-	}
-	for _, session := range slices.Sorted(maps.Keys(r.places)) {
-		p := r.places[session]
-		if !p.lost {
-			continue
-		}
+	for _, p := range slices.SortedFunc(slices.Values(r.lost), bySession) {
 		m := r.members[p.user]
 		all = append(all, Handover{Reason: p.reason, Until: p.until, Enter: Enter{User: p.user, Session: p.session,
-			Conn: p.conn, Attempt: p.attempt, Occupy: true, Info: p.info, InfoAt: p.infoAt, EnteredAt: m.now.EnteredAt, State: m.now.State, Version: m.now.Version, Hidden: m.hidden, Sight: m.now.Sight}})
+			Conn: p.conn, Attempt: p.attempt, Occupy: true, Info: p.info, InfoAt: p.infoAt, EnteredAt: m.now.EnteredAt,
+			State: m.now.State, Version: m.now.Version, Hidden: m.hidden, Sight: m.now.Sight}})
 	}
 	return all
 }
@@ -32,6 +23,6 @@ func (r *Room) takeHandover(in Handover) {
 	e.Occupy, e.Subscribe = true, false
 	r.admit(e)
 	p := r.places[e.Session]
-	p.lost, p.until, p.reason = true, in.Until, in.Reason
-	r.lost++
+	p.reason = in.Reason
+	r.beginGrace(p, in.Until)
 }

@@ -18,6 +18,12 @@ func (r *Room) change(m *member, f func()) {
 	if was != is || is && differs(before, m.now) {
 		r.version++
 	}
+	if was && before.Sight != 0 {
+		r.unlike--
+	}
+	if is && m.now.Sight != 0 {
+		r.unlike++
+	}
 	switch {
 	case is && !was:
 		r.visible++
@@ -25,14 +31,10 @@ func (r *Room) change(m *member, f func()) {
 	case was && !is:
 		r.visible--
 	}
-	dirty := m.listedAhead || is != m.isShown || is && differs(m.shown, m.now)
-	if dirty != m.dirty {
-		m.dirty = dirty
-		if dirty {
-			r.dirty++
-		} else {
-			r.dirty--
-		}
+	if !m.listedAhead && is == m.isShown && (!is || !differs(m.shown, m.now)) {
+		delete(r.dirty, m)
+	} else if _, already := r.dirty[m]; !already {
+		r.dirty[m] = r.version
 	}
 	r.forget(m)
 }
@@ -61,48 +63,107 @@ func (r *Room) publish(all []core.Edge) (sends []Send) {
 		r.version++ // subscribers take the list even if it is the one that they had, or if nobody has come back
 		all = r.Edges()
 	}
-	if r.dirty > 0 && !r.now.Before(r.flushed.Add(r.cfg.Coalesce)) {
-		sends = r.flush(all)
+	if outgrown := r.mode == Full && r.large(); outgrown || r.pending() && !r.now.Before(r.flushed.Add(r.tick())) {
+		was := r.mode
+		if r.mode = r.nextMode(); r.mode != was && (was != Full || r.mode != Merged) { // no list goes on
+			all = r.Edges()
+		}
+		sends = r.flush(was, all)
 	}
 	all = slices.DeleteFunc(all, func(e core.Edge) bool { return !r.subscribed(e) })
 	if len(all) > 0 {
-		sends = append(sends, Send{To: all,
-			Change: &Change{Version: r.version, Enter: r.tell(), Count: r.visible, All: true}})
+		c := &Change{Mode: r.mode, Enter: r.whole(), All: true}
+		c.Version, c.Count = r.standing()
+		sends = append(sends, Send{To: all, Change: c})
 	}
 	return sends
 }
 
-// flush makes what is known what is shown, and tells it to all edges but those in skip.
-func (r *Room) flush(skip []core.Edge) []Send {
-	c := &Change{Version: r.version, Count: r.visible}
-	for _, user := range slices.Sorted(maps.Keys(r.members)) {
-		m := r.members[user]
-		if !m.dirty {
-			continue
-		}
-		switch {
-		case m.isVisible() && !m.isShown:
-			c.Enter = append(c.Enter, m.now)
-		case m.isVisible():
-			o, was := m.now, m.shown
-			was.Sight = o.Sight
-			o.Same = !differs(was, o)
-			c.Update = append(c.Update, o)
-		default:
-			// As it was last told: what changed while it hid stays hidden.
-			gone := m.shown
-			gone.Reason = m.now.Reason
-			c.Leave = append(c.Leave, gone)
-		}
-		m.shown, m.isShown, m.listedAhead, m.dirty = m.now, m.isVisible(), false, false
-		r.forget(m)
+// pending reports that there is something to tell at the next tick.
+func (r *Room) pending() bool { return len(r.dirty) > 0 || r.nextMode() != r.mode }
+
+// standing is the version and the count that go with a list.
+func (r *Room) standing() (version uint64, count int) {
+	if r.mode > Full {
+		return r.told, len(r.roll)
 	}
-	r.dirty, r.flushed = 0, r.now
+	return r.version, r.visible
+}
+
+// whole is what a subscriber begins with.
+func (r *Room) whole() []Occupant {
+	switch r.mode {
+	case Merged:
+		return r.roll.unlike()
+	case Counted:
+		return nil
+	}
+	return r.tell()
+}
+
+// flush makes what is known what is shown, and tells it to all edges but those in skip. was is the mode so far.
+func (r *Room) flush(was Mode, skip []core.Edge) []Send {
 	to := slices.DeleteFunc(r.Edges(), func(e core.Edge) bool { return slices.Contains(skip, e) })
-	if len(to) == 0 {
+	due, before := slices.Collect(maps.Keys(r.dirty)), len(r.roll)
+	if r.mode == Merged && len(to) > 0 {
+		due = r.oldest(due)
+	}
+	slices.SortFunc(due, byUser)
+	c := r.commit(due)
+	if max(was, r.mode) > Full { // the mode, or what has waited, is news under any version
+		r.version++
+	}
+	r.told, r.flushed = r.version, r.now
+	c.Version, c.Count = r.standing()
+	if len(to) == 0 || r.mode == Counted && c.Count == before {
 		return nil
 	}
 	return []Send{{To: to, Change: c}}
+}
+
+// oldest are those who have waited longest, as many as fit into a change. The others wait for the next one.
+func (r *Room) oldest(due []*member) []*member {
+	slices.SortFunc(due, func(a, b *member) int { return cmp.Or(cmp.Compare(r.dirty[a], r.dirty[b]), byUser(a, b)) })
+	return due[:fitting(len(due), r.cfg.Page, func(i int) *Occupant { return &due[i].now })]
+}
+
+// commit takes members, by user, as told, and returns the change that does so.
+func (r *Room) commit(due []*member) *Change {
+	c := &Change{Mode: r.mode}
+	var added []*member
+	for _, m := range due {
+		if r.mode != Counted {
+			c.name(m)
+		}
+		if m.isVisible() && !m.isShown {
+			added = append(added, m)
+		}
+		m.shown, m.isShown, m.listedAhead = m.now, m.isVisible(), false
+		delete(r.dirty, m)
+		r.forget(m)
+	}
+	if r.cfg.Grows {
+		r.roll = slices.DeleteFunc(r.roll, func(m *member) bool { return !m.isShown }).with(added)
+	}
+	return c
+}
+
+// name adds what has become of a member since it was told.
+func (c *Change) name(m *member) {
+	switch {
+	case m.isVisible() && !m.isShown:
+		c.Enter = append(c.Enter, m.now)
+	case m.isVisible():
+		o, was := m.now, m.shown
+		was.Sight = o.Sight
+		o.Same = !m.listedAhead && !differs(was, o)
+		c.Update = append(c.Update, o)
+	default:
+		// As it was last told: what changed while it hid stays hidden.
+		gone := m.shown
+		gone.Reason = m.now.Reason
+		c.Leave = append(c.Leave, gone)
+	}
 }
 
 // tell lists the visible occupants, by user. Whom it lists before subscribers were
@@ -114,7 +175,7 @@ func (r *Room) tell() []Occupant {
 		if m.isVisible() {
 			all = append(all, m.now)
 		}
-		if m.dirty {
+		if _, dirty := r.dirty[m]; dirty {
 			m.listedAhead = true
 			if m.isVisible() {
 				m.shown = m.now

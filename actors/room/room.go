@@ -16,10 +16,15 @@ type Room struct {
 	places  map[string]*place  // by session
 	members map[string]*member // by user: who occupies, or was last shown
 	visible int
-	lost    int // places without a conn
+	unlike  int    // of the visible, those with a Sight
+	lost    graces // places without a conn
 	edges   []subscribers
+	typists []typist
 
-	dirty   int // members that the next change names
+	mode    Mode               // of the last change
+	told    uint64             // its version
+	roll    roll               // of a room that grows
+	dirty   map[*member]uint64 // members that the next change names, and since which version
 	flushed time.Time
 	settle  time.Time // nothing is published before; zero: settled
 }
@@ -35,6 +40,7 @@ type place struct {
 	subscribe     bool
 	lost          bool
 	until         time.Time // with lost
+	heapIndex     int       // with lost
 	reason        core.Reason
 }
 
@@ -47,7 +53,6 @@ type member struct {
 
 	isShown     bool // subscribers were told that it is here
 	listedAhead bool // a list went out that was ahead of what subscribers were told
-	dirty       bool // the next change names it
 }
 
 func (m *member) isVisible() bool { return len(m.places) > 0 && !m.hidden }
@@ -61,8 +66,10 @@ type subscribers struct {
 // New makes an empty room whose version continues after version. While it settles,
 // at most until settle, it publishes nothing; zero: it does not settle.
 func New(cfg Config, version uint64, settle time.Time) *Room {
-	return &Room{cfg: cfg.withDefaults(), version: version, settle: settle,
-		places: map[string]*place{}, members: map[string]*member{}}
+	r := &Room{cfg: cfg.withDefaults(), version: version, settle: settle,
+		places: map[string]*place{}, members: map[string]*member{}, dirty: map[*member]uint64{}}
+	r.mode = r.needs(100)
+	return r
 }
 
 // Version is the number of the last visible change.
@@ -72,7 +79,7 @@ func (r *Room) Version() uint64 { return r.version }
 func (r *Room) Settling() bool { return !r.settle.IsZero() }
 
 // Empty reports whether nothing would be lost with the room.
-func (r *Room) Empty() bool { return len(r.places) == 0 && r.dirty == 0 && r.settle.IsZero() }
+func (r *Room) Empty() bool { return len(r.places) == 0 && len(r.dirty) == 0 && r.settle.IsZero() }
 
 // Step applies one input at time now and returns what its caller must do. It never
 // blocks, and equal inputs give equal outputs.
@@ -95,7 +102,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		}
 		out.Reply = &Reply{Version: r.version, Count: r.visible}
 	case List:
-		out.Reply = r.list()
+		out.Reply = &Reply{}
 	case Update:
 		r.update(in)
 	case Typing:
@@ -115,7 +122,14 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case Tick:
 		r.expire()
 	}
+	large := r.large() // then it answers with what has been told
+	if !large {
+		r.answer(in, out.Reply)
+	}
 	out.Sends = append(out.Sends, r.publish(all)...)
+	if large {
+		r.answer(in, out.Reply)
+	}
 	return out
 }
 
@@ -129,15 +143,11 @@ func (r *Room) Deadline() (at time.Time, ok bool) {
 	}
 	if !r.settle.IsZero() {
 		earliest(r.settle)
-	} else if r.dirty > 0 {
-		earliest(r.flushed.Add(r.cfg.Coalesce))
+	} else if r.pending() {
+		earliest(r.flushed.Add(r.tick()))
 	}
-	if r.lost > 0 {
-		for _, p := range r.places {
-			if p.lost {
-				earliest(p.until)
-			}
-		}
+	if len(r.lost) > 0 {
+		earliest(r.lost[0].until)
 	}
 	return at, ok
 }
@@ -148,13 +158,19 @@ func (r *Room) enter(in Enter) *Reply {
 		return refused
 	}
 	r.admit(in)
-	reply := r.list()
-	reply.InfoAt = r.places[in.Session].infoAt
+	p := r.places[in.Session]
+	reply := &Reply{InfoAt: p.infoAt}
+	if m := r.members[in.User]; m != nil && m.isVisible() {
+		reply.EnteredAt = m.now.EnteredAt
+	}
 	return reply
 }
 
 func (r *Room) refuse(in Enter) *Reply {
-	p, m := r.places[in.Session], r.members[in.User]
+	p, m, places := r.places[in.Session], r.members[in.User], r.cfg.Places
+	if r.cfg.Grows {
+		places = maxPlaces
+	}
 	switch {
 	case in.User == "" || in.Session == "" || !in.Occupy && !in.Subscribe:
 		return &Reply{Code: BadRequest, Message: "enter needs a user, a session, and occupy or subscribe"}
@@ -162,9 +178,9 @@ func (r *Room) refuse(in Enter) *Reply {
 		return &Reply{Code: BadRequest, Message: "the session belongs to another user"}
 	case len(in.Info) > r.cfg.Info:
 		return &Reply{Code: Limit, Message: fmt.Sprintf("info is at most %d bytes", r.cfg.Info)}
-	case p == nil && len(r.places) >= r.cfg.Places:
-		return &Reply{Code: Limit, Message: fmt.Sprintf("a room holds at most %d sessions", r.cfg.Places)}
-	case in.Occupy && (m == nil || len(m.places) == 0) && r.visible >= r.cfg.Occupants:
+	case p == nil && len(r.places) >= places:
+		return &Reply{Code: Limit, Message: fmt.Sprintf("a room holds at most %d sessions", places)}
+	case !r.cfg.Grows && in.Occupy && (m == nil || len(m.places) == 0) && r.visible >= r.cfg.Occupants:
 		return &Reply{Code: Limit, Message: fmt.Sprintf("a room holds at most %d occupants", r.cfg.Occupants)}
 	}
 	return nil
@@ -182,10 +198,7 @@ func (r *Room) admit(in Enter) {
 		return
 	}
 	r.unsubscribe(p)
-	if p.lost {
-		p.lost = false
-		r.lost--
-	}
+	r.endGrace(p)
 	p.conn, p.attempt, p.reason = in.Conn, in.Attempt, core.NoReason
 	p.subscribe = in.Subscribe
 	if p.subscribe {
@@ -287,22 +300,21 @@ func (r *Room) show(m *member, s core.State, v core.Version, hidden bool, sight 
 	m.now.State, m.now.Version, m.now.Sight, m.hidden = s, v, sight, hidden
 }
 
-func (r *Room) typing(in Typing) []Send {
-	m := r.members[in.User]
-	to := r.Edges()
-	if m == nil || !m.isVisible() || len(to) == 0 {
-		return nil
+// answer says who is here in the reply to an Enter or a List.
+func (r *Room) answer(in Input, reply *Reply) {
+	list, lists := in.(List)
+	if _, enters := in.(Enter); !lists && (!enters || reply.Code != OK) {
+		return
 	}
-	for _, p := range r.places {
-		if p.user == in.User && p.conn == in.Conn && p.occupy && !p.lost {
-			return []Send{{To: to, Typing: &in}}
-		}
+	reply.Version, reply.Count = r.standing()
+	reply.Mode, reply.Partial = r.mode, r.Settling()
+	switch {
+	case reply.Partial && r.large():
+	case lists && r.mode > Full:
+		reply.Occupants, reply.More = r.page(list)
+	default:
+		reply.Occupants = r.whole()
 	}
-	return nil
-}
-
-func (r *Room) list() *Reply {
-	return &Reply{Version: r.version, Occupants: r.tell(), Count: r.visible, Partial: r.Settling()}
 }
 
 // Users are all who have a place, sorted.

@@ -145,6 +145,7 @@ type sim struct {
 	replicas map[core.Edge]map[string]string
 	versions map[core.Edge]uint64
 	torn     map[core.Edge]bool // a message was lost: it must announce
+	crowd    *crowd             // instead of the replicas, of a room that grows
 	trace    strings.Builder
 }
 
@@ -153,6 +154,15 @@ const simUsers, simEdges = 6, 3
 // bug breaks one rule.
 type bug struct {
 	handed func(Handover) (Handover, bool) // what of a place that moves arrives; nil: all of it
+	grows  bool                            // no bug: the room is one of any size
+	after  func(r *Room, was Mode, out *Output)
+}
+
+func (b bug) config() Config {
+	if b.grows {
+		return growing
+	}
+	return Config{Occupants: 4}
 }
 
 // violation is what a run ends with that breaks a rule.
@@ -209,10 +219,30 @@ func (s *sim) announcement(e core.Edge) Input {
 	return in
 }
 
-func (s *sim) step(in Input) {
+func (s *sim) step(in Input) Output {
+	was := s.room.mode
 	out := s.room.Step(s.now, in)
+	if s.bug.after != nil {
+		s.bug.after(s.room, was, &out)
+	}
 	fmt.Fprintf(&s.trace, "%v %T%+v\n%s", s.now.Sub(start), in, in, render(out))
 	s.model.apply(s.now, in, out.Reply != nil && out.Reply.Code != OK)
+	if e, ok := in.(Enter); ok && out.Reply.Code == OK {
+		p := s.model.seats[e.Session]
+		p.InfoAt = out.Reply.InfoAt // as the edge announces it later
+		s.model.seats[e.Session] = p
+	}
+	if s.crowd != nil {
+		s.observe(in, out)
+	} else {
+		s.replicate(in, out)
+	}
+	s.check()
+	return out
+}
+
+// replicate gives the edges what a step has said, or loses it.
+func (s *sim) replicate(in Input, out Output) {
 	for _, send := range out.Sends {
 		for _, e := range send.To {
 			if s.rng.IntN(20) == 0 {
@@ -222,13 +252,8 @@ func (s *sim) step(in Input) {
 			}
 		}
 	}
-	if e, ok := in.(Enter); ok && out.Reply.Code == OK {
-		p := s.model.seats[e.Session]
-		p.InfoAt = out.Reply.InfoAt // as the edge announces it later
-		s.model.seats[e.Session] = p
-		if e.Subscribe {
-			s.snapshot(e.Conn.Holder(), out.Reply)
-		}
+	if e, ok := in.(Enter); ok && out.Reply.Code == OK && e.Subscribe {
+		s.snapshot(e.Conn.Holder(), out.Reply)
 	}
 	for e := range s.replicas {
 		if !s.room.subscribed(e) {
@@ -236,7 +261,6 @@ func (s *sim) step(in Input) {
 			delete(s.torn, e)
 		}
 	}
-	s.check()
 }
 
 // move gives the room to another node in good order: it begins anew and settles. What was in grace is handed over, early
@@ -244,9 +268,12 @@ func (s *sim) step(in Input) {
 func (s *sim) move() {
 	handed := s.room.Leaving()
 	fmt.Fprintf(&s.trace, "%v moves with %d\n", s.now.Sub(start), len(handed))
-	s.room = New(Config{Occupants: 4}, 0, s.now.Add(3*time.Second))
+	s.room = New(s.bug.config(), 0, s.now.Add(3*time.Second))
 	clear(s.versions)
 	clear(s.torn)
+	if s.crowd != nil {
+		s.crowd.moved()
+	}
 	inputs := []Input{}
 	for i := range simEdges {
 		in := Announce{Edge: s.edge(i)}
@@ -271,7 +298,12 @@ func (s *sim) move() {
 		inputs = slices.Insert(inputs, s.rng.IntN(len(inputs)+1), Input(h))
 	}
 	for _, in := range append(inputs, Settled{}) {
-		for _, send := range s.room.Step(s.now, in).Sends {
+		out := s.room.Step(s.now, in)
+		if s.crowd != nil {
+			s.observe(in, out)
+			continue
+		}
+		for _, send := range out.Sends {
 			for _, e := range send.To {
 				s.receive(e, send.Change)
 			}
@@ -329,8 +361,11 @@ func (s *sim) check() {
 	if !slices.Equal(got, want) || s.room.visible != len(want) {
 		s.fail("room has %v (%d), rules say %v\n%s", got, s.room.visible, want, s.tail())
 	}
-	if s.room.dirty > 0 {
+	if s.room.pending() {
 		return
+	}
+	if s.crowd != nil {
+		s.checkCrowd(want)
 	}
 	for e, have := range s.replicas {
 		if seen := slices.Sorted(maps.Values(have)); !s.torn[e] && !slices.Equal(seen, want) {
@@ -358,6 +393,9 @@ func (s *sim) run(n int) {
 			s.move()
 		}
 		s.step(s.input())
+		if s.crowd != nil {
+			s.readPages()
+		}
 		for i := range simEdges {
 			if e := s.edge(i); s.torn[e] && s.rng.IntN(3) == 0 {
 				delete(s.torn, e)
@@ -369,9 +407,12 @@ func (s *sim) run(n int) {
 
 // simulate runs one seed and says what was wrong; "" if nothing was.
 func simulate(seed int64, b bug) (trace, wrong string) {
-	s := &sim{bug: b, rng: rand.New(rand.NewPCG(uint64(seed), 1)), now: start, room: New(Config{Occupants: 4}, 0, time.Time{}),
+	s := &sim{bug: b, rng: rand.New(rand.NewPCG(uint64(seed), 1)), now: start, room: New(b.config(), 0, time.Time{}),
 		model:    &model{seats: map[string]seat{}, shows: map[string]Update{}},
 		replicas: map[core.Edge]map[string]string{}, versions: map[core.Edge]uint64{}, torn: map[core.Edge]bool{}}
+	if b.grows {
+		s.crowd = &crowd{readers: map[string]*reader{}, told: map[core.Edge]time.Time{}}
+	}
 	defer func() {
 		trace = s.trace.String()
 		if p := recover(); p != nil {
@@ -387,30 +428,40 @@ func simulate(seed int64, b bug) (trace, wrong string) {
 }
 
 // TestSim runs seeds, each twice with the same trace.
-func TestSim(t *testing.T) {
+func TestSim(t *testing.T) { runSeeds(t, bug{}) }
+
+func runSeeds(t *testing.T, kind bug) {
 	from, to, _ := injected.Seeds(t, 60)
 	for n := from; n <= to; n++ {
-		a, wrong := simulate(int64(n), bug{})
+		a, wrong := simulate(int64(n), kind)
 		if wrong != "" {
 			t.Fatalf("seed %d: %s\nreplay: %s", n, wrong, injected.Replay(t, "actors/room", n))
 		}
-		if b, _ := simulate(int64(n), bug{}); a != b {
+		if b, _ := simulate(int64(n), kind); a != b {
 			t.Fatalf("seed %d: two runs differ", n)
 		}
 	}
 }
 
 func defect(name string, handed func(Handover) (Handover, bool)) injected.Bug {
-	checkers := injected.Checkers{{Name: "model", Says: "room has"}, {Name: "convergence", Says: "sees"}, {Name: "versions", Says: "fell from"}}
-	return injected.Bug{Name: name, In: "hand-over", Within: 20, Sample: 100, Try: func(_ *testing.T, seed uint64) (checker, said string) {
-		if _, said := simulate(int64(seed), bug{handed}); said != "" {
+	return broken(name, "hand-over", bug{handed: handed})
+}
+
+var checkers = injected.Checkers{{Name: "model", Says: "room has"}, {Name: "convergence", Says: "sees"},
+	{Name: "versions", Says: "fell from"}, {Name: "bounds", Says: "out of bounds"},
+	{Name: "ticks", Says: "too many frames"}, {Name: "borders", Says: "wrong mode"}}
+
+func broken(name, in string, b bug) injected.Bug {
+	try := func(_ *testing.T, seed uint64) (checker, said string) {
+		if _, said := simulate(int64(seed), b); said != "" {
 			return checkers.Of(said), said
 		}
 		return "", ""
-	}}
+	}
+	return injected.Bug{Name: name, In: in, Within: 20, Sample: 100, Try: try}
 }
 
-var defects = []injected.Bug{
+var defects = append([]injected.Bug{
 	defect("places in grace are not handed over", func(h Handover) (Handover, bool) { return h, false }),
 	defect("a grace begins anew when its room moves", func(h Handover) (Handover, bool) { h.Until = h.Until.Add(5 * time.Second); return h, true }),
 	defect("a place that moves forgets when it said its info", func(h Handover) (Handover, bool) { h.Enter.InfoAt = 1; return h, true }),
@@ -418,7 +469,7 @@ var defects = []injected.Bug{
 		h.Enter.State, h.Enter.Hidden = core.Online, false
 		return h, true
 	}),
-}
+}, modeDefects...)
 
 // TestInjectedBugs shows that each turns a checker red.
 func TestInjectedBugs(t *testing.T) { injected.Found(t, defects) }
@@ -429,8 +480,9 @@ func TestVerification(t *testing.T) { injected.Table(t, defects) }
 // FuzzRoom steps any sequence of inputs: no panic, and the counts hold.
 func FuzzRoom(f *testing.F) {
 	f.Add([]byte("enter and leave"), int64(1))
+	f.Add([]byte("enter and grow"), int64(2))
 	f.Fuzz(func(t *testing.T, ops []byte, n int64) {
-		s := &sim{rng: rand.New(rand.NewPCG(uint64(n), 2)), now: start, room: New(Config{Occupants: 2, Places: 5}, 0, start.Add(3*time.Second))}
+		s := &sim{rng: rand.New(rand.NewPCG(uint64(n), 2)), now: start, room: New(Config{Occupants: 2, Places: 5, Names: 3, Page: 1, Grows: n%2 == 0}, 0, start.Add(3*time.Second))}
 		for _, op := range ops {
 			in := []Input{s.place(), Leave{User: fmt.Sprint("u", op%6), Session: fmt.Sprint("s", op%12)}, List{}, Tick{}, Settled{},
 				Announce{Edge: s.edge(int(op % 3)), Places: []Enter{s.place(), {}, s.place()}}, EdgeLost{s.edge(int(op % 3))},

@@ -12,6 +12,10 @@ type Config struct {
 	Places    int // sessions, occupying or subscribed; default 4,000
 	Info      int // bytes of an occupant's info; default 1,024
 
+	Grows bool // beyond Occupants and Places it changes its mode, and refuses nobody
+	Names int  // visible occupants up to which the mode is Merged; default 5,000
+	Page  int  // occupants in a page, and in a merged change; default 500
+
 	Coalesce time.Duration // least time between two changes; default 100 ms
 
 	// Grace after a lost conn, by cause: Gone 5 s; Silence and NodeLost 15 s; Drain 60 s.
@@ -23,6 +27,8 @@ func (c Config) withDefaults() Config {
 	set(&c.Occupants, 200)
 	set(&c.Places, 4000)
 	set(&c.Info, 1024)
+	set(&c.Names, 5000)
+	set(&c.Page, 500)
 	set(&c.Coalesce, 100*time.Millisecond)
 	set(&c.GraceGone, 5*time.Second)
 	set(&c.GraceSilence, 15*time.Second)
@@ -67,8 +73,11 @@ type Leave struct {
 	Grace         *time.Duration // of the session; nil: as of any with this cause
 }
 
-// List asks who is here.
-type List struct{}
+// List asks who is here, by user: all, or beyond the mode Full a page.
+type List struct {
+	After string
+	Limit int // 0: as many as a page may have
+}
 
 // Update tells the public state of an occupant. Older versions are ignored.
 type Update struct {
@@ -153,10 +162,13 @@ type Reply struct {
 	Code      Code
 	Message   string
 	Version   uint64
-	Occupants []Occupant // by user; not after Leave
+	Mode      Mode
+	Occupants []Occupant // by user; after Enter as in a Change with All; not after Leave
+	More      bool       // after List: there is another page
 	Count     int
 	Partial   bool  // not all who are here may be known yet; a change with All follows
 	InfoAt    int64 // after Enter: since when the place says its info, Unix ms
+	EnteredAt int64 // likewise, since when the user occupies
 }
 
 // Change is what happened since the last one, each list by user.
@@ -166,7 +178,9 @@ type Change struct {
 	Update  []Occupant
 	Leave   []Occupant
 	Count   int
-	All     bool // Enter lists every occupant and replaces what was known
+	Mode    Mode
+	// Enter lists every occupant and replaces what was known. Merged lists only those with a Sight, Counted nobody.
+	All bool
 }
 
 // Send is one message for each edge in To, which are in order. One of Change and

@@ -69,16 +69,21 @@ type Room struct {
 	err     error
 	left    bool
 	feeds   map[*feed[Occupant]]struct{}
+
+	mode      RoomMode
+	recounted chan struct{} // closed when count or mode may have changed
+	roll      *rollCall     // nil: no names are being read
 }
 
 func newRoom(c *Client, o RoomOptions) *Room {
-	return &Room{c: c, name: o.Room, o: &o, before: &o, users: map[string]Occupant{}, reasons: map[string]string{}, feeds: map[*feed[Occupant]]struct{}{}}
+	return &Room{c: c, name: o.Room, o: &o, before: &o, users: map[string]Occupant{}, reasons: map[string]string{},
+		feeds: map[*feed[Occupant]]struct{}{}, recounted: make(chan struct{})}
 }
 
 // Name is the room's id.
 func (r *Room) Name() string { return r.name }
 
-// Occupants lists who is there, by user.
+// Occupants lists who is there, by user, as far as the room's Mode tells.
 func (r *Room) Occupants() []Occupant {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -205,8 +210,8 @@ func (r *Room) answer(m *wire.RoomEnterReply) {
 	if len(m.GetVer()) == 0 || r.version.Newer(version(m.GetVer())) {
 		return // without a version who is there is not known yet: a push lists everybody
 	}
-	r.version, r.count = version(m.GetVer()), int(m.GetCount())
-	r.replace(m.GetOccupants())
+	r.stands(version(m.GetVer()), m.GetCount(), m.GetMode())
+	r.begin(m.GetOccupants())
 }
 
 // replace takes a whole list: whoever is not in it has left.
@@ -231,9 +236,9 @@ func (r *Room) push(m *wire.RoomPush) {
 	if !v.Newer(r.version) {
 		return
 	}
-	r.version, r.count = v, int(m.GetCount())
+	r.stands(v, m.GetCount(), m.GetMode())
 	if m.GetAll() {
-		r.replace(m.GetEnter())
+		r.begin(m.GetEnter())
 		return
 	}
 	for _, o := range m.GetEnter() {
@@ -251,6 +256,9 @@ func (r *Room) set(m *wire.Occupant) {
 	o := occupant(m)
 	r.users[o.User] = o
 	delete(r.reasons, o.User)
+	if r.roll != nil {
+		delete(r.roll.unseen, o.User)
+	}
 	r.changed(o.User)
 }
 
@@ -360,15 +368,9 @@ func (c *Client) LeaveRoom(ctx context.Context, name string) error {
 	return c.call(ctx, leaveCommand(name), complete)
 }
 
-// ListRoom lists a room's occupants without entering it, and how many there are in all.
+// ListRoom lists a room's occupants without entering it, and how many there are in all. Of a large room
+// it is the first Window.
 func (c *Client) ListRoom(ctx context.Context, name string) (list []Occupant, count int, err error) {
-	cmd := &wire.Command{Method: &wire.Command_RoomWindow{RoomWindow: &wire.RoomWindow{Room: name}}}
-	err = c.call(ctx, cmd, func(r *wire.Reply) bool {
-		list, count = nil, int(r.GetRoomWindow().GetCount())
-		for _, o := range r.GetRoomWindow().GetOccupants() {
-			list = append(list, occupant(o))
-		}
-		return true
-	})
-	return list, count, err
+	w, err := c.Window(ctx, name, "", 0)
+	return w.Occupants, w.Count, err
 }

@@ -310,8 +310,12 @@ interface RoomChange {
 }
 /** Who is in one room, and what is said there if it is one that lasts; kept by {@link Muster#enter}. */
 declare class Room {
+    #private;
+    /** In the mode `merged` it fills by itself, a page at a time; in `counted` it is empty: `room.window` has names. */
     occupants: Map<string, wire.Occupant>;
     count: number;
+    /** Of a room that lasts, by its size: how much is told of who is there. */
+    mode: wire.RoomPush["mode"];
     ver: number[] | undefined;
     /**
      * The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes
@@ -327,7 +331,7 @@ declare class Room {
     params: wire.RoomEnter;
     constructor(id: string, params: wire.RoomEnter);
     /** Takes a whole list of occupants; returns what differs. */
-    reset(reply: Pick<wire.RoomEnterReply, "ver" | "occupants" | "count">): RoomChange;
+    reset(reply: Pick<wire.RoomEnterReply, "ver" | "occupants" | "count" | "mode">): RoomChange;
     /** Applies a pushed change; returns what differs, nothing when it is not newer than what is known. */
     apply(push: Omit<wire.RoomPush, "room">): RoomChange | undefined;
 }

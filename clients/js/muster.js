@@ -2571,8 +2571,13 @@ var View = class {
 // src/room.ts
 /** Who is in one room, and what is said there if it is one that lasts; kept by {@link Muster#enter}. */
 var Room = class {
+	/** In the mode `merged` it fills by itself, a page at a time; in `counted` it is empty: `room.window` has names. */
 	occupants = /* @__PURE__ */ new Map();
 	count = 0;
+	/** Of a room that lasts, by its size: how much is told of who is there. */
+	mode = void 0;
+	/** @internal While the names of a merged room are read: those known before, who stay until the last page. */
+	unseen = void 0;
 	ver = void 0;
 	/**
 	* The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes
@@ -2592,16 +2597,27 @@ var Room = class {
 	}
 	/** Takes a whole list of occupants; returns what differs. */
 	reset(reply) {
-		const before = this.occupants;
-		this.occupants = new Map((reply.occupants ?? []).map((o) => [o.user, o]));
-		const now = [...this.occupants.values()];
 		this.ver = reply.ver;
-		this.count = reply.count ?? now.length;
-		return {
-			enter: now.filter((o) => !before.has(o.user)),
-			update: now.filter((o) => before.has(o.user) && JSON.stringify(o) !== JSON.stringify(before.get(o.user))),
-			leave: [...before.values()].filter((o) => !this.occupants.has(o.user)).map((o) => ({ user: o.user }))
+		this.mode = reply.mode;
+		this.count = reply.count ?? reply.occupants?.length ?? 0;
+		const before = this.occupants;
+		this.unseen = this.mode === "merged" && !this.params.enter_only ? new Set(before.keys()) : void 0;
+		if (this.unseen) return {
+			enter: [],
+			update: [],
+			leave: []
 		};
+		this.occupants = new Map((reply.occupants ?? []).map((o) => [o.user, o]));
+		const gone = [...before.keys()].filter((user) => !this.occupants.has(user));
+		return difference(before, [...this.occupants.values()], gone);
+	}
+	/** @internal Takes a page of a merged room's names; nothing if it does not fit what the pushes have said. */
+	page({ mode, ver, occupants = [], more }) {
+		if (!this.unseen || mode !== "merged" || !ver || compare(ver, this.ver) < 0) return void 0;
+		for (const o of occupants) this.unseen.delete(o.user);
+		const gone = more ? [] : [...this.unseen].filter((user) => this.occupants.has(user));
+		if (!more) this.unseen = void 0;
+		return this.#take(difference(this.occupants, occupants, gone));
 	}
 	/** Applies a pushed change; returns what differs, nothing when it is not newer than what is known. */
 	apply(push) {
@@ -2611,19 +2627,35 @@ var Room = class {
 			occupants: push.enter
 		});
 		this.ver = push.ver ?? this.ver;
-		for (const o of [...push.enter ?? [], ...push.update ?? []]) this.occupants.set(o.user, o);
-		for (const o of push.leave ?? []) this.occupants.delete(o.user);
-		this.count = push.count ?? this.occupants.size;
-		return {
+		this.mode = push.mode;
+		const change = this.#take({
 			enter: push.enter ?? [],
 			update: push.update ?? [],
 			leave: push.leave ?? []
-		};
+		});
+		this.count = push.count ?? (this.mode ? 0 : this.occupants.size);
+		return change;
+	}
+	#take(change) {
+		for (const o of [...change.enter, ...change.update]) {
+			this.occupants.set(o.user, o);
+			this.unseen?.delete(o.user);
+		}
+		for (const o of change.leave) this.occupants.delete(o.user);
+		return change;
 	}
 };
+function difference(before, now, gone) {
+	return {
+		enter: now.filter((o) => !before.has(o.user)),
+		update: now.filter((o) => before.has(o.user) && JSON.stringify(o) !== JSON.stringify(before.get(o.user))),
+		leave: gone.map((user) => ({ user }))
+	};
+}
 // src/wishes.ts
 const BAD_REQUEST = 107;
 const TOO_LARGE = 125;
+const SPREAD_MS = 2;
 const ROOMS = {
 	ids: 50,
 	bytes: 12288
@@ -2814,16 +2846,45 @@ var Wishes = class {
 			...room.reset(reply),
 			count: room.count
 		});
+		this.#callRoll(room);
 	}
 	push(push) {
 		const room = this.#rooms.get(push.room);
 		const change = room?.apply(push);
-		if (room && change) this.#on.room({
-			room: room.id,
-			...change,
-			count: room.count
-		});
+		if (room && change) {
+			this.#on.room({
+				room: room.id,
+				...change,
+				count: room.count
+			});
+			if (push.all) this.#callRoll(room);
+		}
 		if (push.all) this.log(push.room)?.missed();
+	}
+	/** Reads the names of a merged room until the last page, another list, or another socket, which begins one. */
+	#callRoll(room) {
+		const { unseen, id } = room;
+		const current = () => room.unseen === unseen && this.#rooms.get(id) === room;
+		const read = (after) => {
+			const conn = this.#on.conn();
+			if (!conn || !current()) return;
+			const take = (page) => {
+				const change = current() && room.page(page);
+				if (!change) return void setTimeout(read, backoff(3), after);
+				this.#on.room({
+					room: id,
+					...change,
+					count: room.count
+				});
+				read(page.occupants?.at(-1)?.user ?? after);
+			};
+			conn.call("room.window", {
+				room: id,
+				after
+			}).then(take, (e) => this.amiss(conn, e, () => read(after)));
+		};
+		if (unseen?.size) setTimeout(read, Math.random() * unseen.size * SPREAD_MS, "");
+		else if (unseen) read("");
 	}
 	log(room = "") {
 		return this.#logs.get(room);

@@ -48,3 +48,10 @@ func WrittenBy(c *Command) *Written {
 	}
 	return nil
 }
+
+// The modes of a room that lasts: how much those who are in it are told of each other.
+const (
+	ModeFull    = "full"
+	ModeMerged  = "merged"
+	ModeCounted = "counted"
+)

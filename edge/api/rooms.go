@@ -10,8 +10,10 @@ import (
 	"muster/actors/presence"
 )
 
-type roomPath struct {
-	ID string `path:"id" doc:"The room" pattern:"^[A-Za-z0-9._@+=-]{1,128}$" patternDescription:"an id of 1 to 128 of A-Z a-z 0-9 . _ @ + = -"`
+type occupantsRequest struct {
+	ID    string `path:"id" doc:"The room" maxLength:"128" pattern:"^([A-Za-z0-9._@+=-]{1,32}:)?[A-Za-z0-9._@+=-]+$" patternDescription:"an id of 1 to 128 of A-Z a-z 0-9 . _ @ + = -, or that of a room that was made"`
+	After string `query:"after" maxLength:"128" doc:"The last user of the page before"`
+	Limit uint32 `query:"limit" maximum:"500" doc:"At most so many; 500 if absent"`
 }
 
 // Occupant is a user in a room.
@@ -31,6 +33,8 @@ type occupantsReply struct {
 	Ver       []uint64   `json:"ver,omitempty" doc:"[term, version]" nullable:"false"`
 	Occupants []Occupant `json:"occupants" nullable:"false"`
 	Count     uint32     `json:"count"`
+	More      bool       `json:"more,omitempty" doc:"There is another page"`
+	Mode      string     `json:"mode,omitempty" enum:"full,merged,counted" doc:"Of a room that was made"`
 }
 
 type explainRequest struct {
@@ -57,11 +61,13 @@ func (a *API) rooms() {
 	}, a.explain)
 }
 
-func (a *API) occupants(ctx context.Context, in *roomPath) (occupantsReply, error) {
+func (a *API) occupants(ctx context.Context, in *occupantsRequest) (occupantsReply, error) {
 	app := appOf(ctx)
 	down, err := a.call(ctx, &link.Up{
 		Shard: link.ShardOf(app, link.KindRoom, in.ID),
-		Body:  &link.Up_Room{Room: &link.RoomCommand{App: app, Room: in.ID, What: &link.RoomCommand_List{List: true}}},
+		Body: &link.Up_Room{Room: &link.RoomCommand{
+			App: app, Room: in.ID, What: &link.RoomCommand_List{List: true}, After: in.After, Limit: in.Limit,
+		}},
 	})
 	if err != nil {
 		return occupantsReply{}, err
@@ -80,8 +86,10 @@ func (a *API) occupants(ctx context.Context, in *roomPath) (occupantsReply, erro
 	if room.Version > 0 {
 		reply.Ver = []uint64{down.Term, room.Version}
 	}
-	exact := a.exactly(ctx, room.Occupants)
-	for _, o := range room.Occupants {
+	page, more := link.Page(room.Occupants, in.After, in.Limit)
+	reply.Mode, reply.More = room.Mode, more || room.More
+	exact := a.exactly(ctx, page)
+	for _, o := range page {
 		if o.Hidden {
 			continue
 		}

@@ -129,6 +129,9 @@ func checkWindow(_ Caller, m *wire.RoomWindow) *Fault {
 	if !anyRoom(m.Room) {
 		return Bad("room.window.room: " + wantID)
 	}
+	if len(m.After) > wire.MaxID {
+		return Bad("room.window.after: " + wantID)
+	}
 	return nil
 }
 

@@ -12,8 +12,13 @@ export interface RoomChange {
 
 /** Who is in one room, and what is said there if it is one that lasts; kept by {@link Muster#enter}. */
 export class Room {
+  /** In the mode `merged` it fills by itself, a page at a time; in `counted` it is empty: `room.window` has names. */
   occupants = new Map<string, wire.Occupant>();
   count = 0;
+  /** Of a room that lasts, by its size: how much is told of who is there. */
+  mode: wire.RoomPush["mode"] = undefined;
+  /** @internal While the names of a merged room are read: those known before, who stay until the last page. */
+  unseen: Set<string> | undefined = undefined;
   ver: number[] | undefined = undefined;
   /**
    * The latest entries of its log, in order, and after them what this user writes and is not stored. Each change makes
@@ -34,17 +39,25 @@ export class Room {
   }
 
   /** Takes a whole list of occupants; returns what differs. */
-  reset(reply: Pick<wire.RoomEnterReply, "ver" | "occupants" | "count">): RoomChange {
-    const before = this.occupants;
-    this.occupants = new Map((reply.occupants ?? []).map((o) => [o.user, o]));
-    const now = [...this.occupants.values()];
+  reset(reply: Pick<wire.RoomEnterReply, "ver" | "occupants" | "count" | "mode">): RoomChange {
     this.ver = reply.ver;
-    this.count = reply.count ?? now.length;
-    return {
-      enter: now.filter((o) => !before.has(o.user)),
-      update: now.filter((o) => before.has(o.user) && JSON.stringify(o) !== JSON.stringify(before.get(o.user))),
-      leave: [...before.values()].filter((o) => !this.occupants.has(o.user)).map((o) => ({ user: o.user })),
-    };
+    this.mode = reply.mode;
+    this.count = reply.count ?? reply.occupants?.length ?? 0;
+    const before = this.occupants;
+    this.unseen = this.mode === "merged" && !this.params.enter_only ? new Set(before.keys()) : undefined;
+    if (this.unseen) return { enter: [], update: [], leave: [] };
+    this.occupants = new Map((reply.occupants ?? []).map((o) => [o.user, o]));
+    const gone = [...before.keys()].filter((user) => !this.occupants.has(user));
+    return difference(before, [...this.occupants.values()], gone);
+  }
+
+  /** @internal Takes a page of a merged room's names; nothing if it does not fit what the pushes have said. */
+  page({ mode, ver, occupants = [], more }: wire.RoomWindowReply): RoomChange | undefined {
+    if (!this.unseen || mode !== "merged" || !ver || compare(ver, this.ver) < 0) return undefined;
+    for (const o of occupants) this.unseen.delete(o.user);
+    const gone = more ? [] : [...this.unseen].filter((user) => this.occupants.has(user));
+    if (!more) this.unseen = undefined;
+    return this.#take(difference(this.occupants, occupants, gone));
   }
 
   /** Applies a pushed change; returns what differs, nothing when it is not newer than what is known. */
@@ -52,9 +65,26 @@ export class Room {
     if (push.ver && compare(push.ver, this.ver) <= 0) return undefined;
     if (push.all) return this.reset({ ...push, occupants: push.enter });
     this.ver = push.ver ?? this.ver;
-    for (const o of [...(push.enter ?? []), ...(push.update ?? [])]) this.occupants.set(o.user, o);
-    for (const o of push.leave ?? []) this.occupants.delete(o.user);
-    this.count = push.count ?? this.occupants.size;
-    return { enter: push.enter ?? [], update: push.update ?? [], leave: push.leave ?? [] };
+    this.mode = push.mode;
+    const change = this.#take({ enter: push.enter ?? [], update: push.update ?? [], leave: push.leave ?? [] });
+    this.count = push.count ?? (this.mode ? 0 : this.occupants.size);
+    return change;
   }
+
+  #take(change: RoomChange): RoomChange {
+    for (const o of [...change.enter, ...change.update]) {
+      this.occupants.set(o.user, o);
+      this.unseen?.delete(o.user);
+    }
+    for (const o of change.leave) this.occupants.delete(o.user);
+    return change;
+  }
+}
+
+function difference(before: Map<string, wire.Occupant>, now: wire.Occupant[], gone: string[]): RoomChange {
+  return {
+    enter: now.filter((o) => !before.has(o.user)),
+    update: now.filter((o) => before.has(o.user) && JSON.stringify(o) !== JSON.stringify(before.get(o.user))),
+    leave: gone.map((user) => ({ user })),
+  };
 }

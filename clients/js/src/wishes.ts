@@ -10,6 +10,7 @@ import type * as wire from "./wire.js";
 
 const BAD_REQUEST = 107;
 const TOO_LARGE = 125;
+const SPREAD_MS = 2; // for each name that is known, before they are read again: all clients do at once
 const ROOMS = { ids: 50, bytes: 12_288 }; // in a connect, beside the watched users and the token
 
 /** Of the event `room`: what changed in a room that was entered, or why it could not be and is no longer wanted. */
@@ -205,12 +206,34 @@ export class Wishes {
     if (!params?.enter_only) void this.#logs.get(room.id)?.read(conn);
     if (!reply.ver) return; // who is there is not known yet: a push lists everybody
     this.#on.room({ room: room.id, ...room.reset(reply), count: room.count });
+    this.#callRoll(room);
   }
   push(push: wire.RoomPush): void {
     const room = this.#rooms.get(push.room);
     const change = room?.apply(push);
-    if (room && change) this.#on.room({ room: room.id, ...change, count: room.count });
+    if (room && change) {
+      this.#on.room({ room: room.id, ...change, count: room.count });
+      if (push.all) this.#callRoll(room);
+    }
     if (push.all) this.log(push.room)?.missed(); // it has moved: what was written last may not have been told
+  }
+  /** Reads the names of a merged room until the last page, another list, or another socket, which begins one. */
+  #callRoll(room: Room): void {
+    const { unseen, id } = room;
+    const current = () => room.unseen === unseen && this.#rooms.get(id) === room;
+    const read = (after: string) => {
+      const conn = this.#on.conn();
+      if (!conn || !current()) return;
+      const take = (page: wire.RoomWindowReply) => {
+        const change = current() && room.page(page);
+        if (!change) return void setTimeout(read, backoff(3), after);
+        this.#on.room({ room: id, ...change, count: room.count });
+        read(page.occupants?.at(-1)?.user ?? after);
+      };
+      conn.call("room.window", { room: id, after }).then(take, (e) => this.amiss(conn, e, () => read(after)));
+    };
+    if (unseen?.size) setTimeout(read, Math.random() * unseen.size * SPREAD_MS, "");
+    else if (unseen) read("");
   }
   log(room = ""): Log | undefined {
     return this.#logs.get(room);

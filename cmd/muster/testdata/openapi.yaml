@@ -627,6 +627,16 @@ components:
           format: int32
           minimum: 0
           type: integer
+        mode:
+          description: Of a room that was made
+          enum:
+            - full
+            - merged
+            - counted
+          type: string
+        more:
+          description: There is another page
+          type: boolean
         occupants:
           items:
             $ref: "#/components/schemas/Occupant"
@@ -2322,9 +2332,28 @@ paths:
           required: true
           schema:
             description: The room
-            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
-            patternDescription: an id of 1 to 128 of A-Z a-z 0-9 . _ @ + = -
+            maxLength: 128
+            pattern: ^([A-Za-z0-9._@+=-]{1,32}:)?[A-Za-z0-9._@+=-]+$
+            patternDescription: an id of 1 to 128 of A-Z a-z 0-9 . _ @ + = -, or that of a room that was made
             type: string
+        - description: The last user of the page before
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The last user of the page before
+            maxLength: 128
+            type: string
+        - description: At most so many; 500 if absent
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: At most so many; 500 if absent
+            format: int32
+            maximum: 500
+            minimum: 0
+            type: integer
       responses:
         "200":
           content:

@@ -1,0 +1,53 @@
+package room
+
+import (
+	"slices"
+	"time"
+)
+
+// A large room shows so many who begin to type in a second, and that these stop.
+const (
+	maxTypists  = 3
+	typingShown = 6 * time.Second // unless it is renewed
+)
+
+// typist is somebody whom a large room shows typing.
+type typist struct {
+	user  string // "": it has stopped
+	since time.Time
+}
+
+func (r *Room) typing(in Typing) []Send {
+	m := r.members[in.User]
+	to := r.Edges()
+	if m == nil || !m.isVisible() || len(to) == 0 {
+		return nil
+	}
+	here := slices.ContainsFunc(m.places, func(p *place) bool { return p.conn == in.Conn && !p.lost })
+	if !here || r.large() && !r.showsTyping(m, in.Stop) {
+		return nil
+	}
+	return []Send{{To: to, Typing: &in}}
+}
+
+// showsTyping decides for a large room.
+func (r *Room) showsTyping(m *member, stop bool) bool {
+	if m.now.Sight != 0 && (r.mode != Merged || !m.isShown || m.shown.Sight == 0) {
+		return false // edges do not know who may see it
+	}
+	r.typists = slices.DeleteFunc(r.typists, func(t typist) bool { return r.now.Sub(t.since) >= typingShown })
+	if stop {
+		shown := false
+		for i := range r.typists {
+			if t := &r.typists[i]; t.user == m.now.User {
+				t.user, shown = "", true
+			}
+		}
+		return shown
+	}
+	if n := len(r.typists); n >= maxTypists && r.now.Sub(r.typists[n-maxTypists].since) < time.Second {
+		return false
+	}
+	r.typists = append(r.typists, typist{m.now.User, r.now})
+	return true
+}
