@@ -145,8 +145,8 @@ func (a *activation) Receive(ctx actor.Context) {
 // stepUser is the order of effects: records, shard actor, sends, reply. All that is not
 // records waits until they, and those of the steps before, are durable.
 func (a *activation) stepUser(ctx actor.Context, now time.Time, in presence.Input, up *link.Up) {
+	s, active := a.out.actor, a.user.ActiveUntil()
 	out := a.user.Step(now, in)
-	s := a.out.actor
 	out.Records = row.ForVersion(out.Records, s.node.cfg.Records())
 	owed := len(s.transfers.order)
 	seq, err := s.keep(a, out.Records, now)
@@ -177,7 +177,9 @@ func (a *activation) stepUser(ctx actor.Context, now time.Time, in presence.Inpu
 	}
 	result.effects = effectsOf(&out, up)
 	s.due.set(a, deadline(a.user))
-	a.emit(ctx, result)
+	if a.emit(ctx, result); s.node.cfg.Push {
+		s.wakePusher(a, active, out.Records, now)
+	}
 }
 
 // emit lets a result out, unless it or one before it must wait.

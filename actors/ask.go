@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -31,6 +32,7 @@ type Explained struct {
 	State      *presence.Explanation `json:"activation,omitempty"`
 	Watcher    string                `json:"watcher,omitempty"`
 	Sees       []presence.Verdict    `json:"watcher_sees,omitempty"`
+	Pushes     []chat.Explained      `json:"pushes,omitempty"` // the last decisions
 }
 
 // ask answers a read of the HTTP API.
@@ -154,6 +156,7 @@ func (s *shardActor) askExplain(e presence.Edge, answer *link.Answer, k presence
 	if by != "" {
 		x.Watcher, x.Sees = by, s.core.Verdicts(k, presence.Watcher{User: by})
 	}
+	x.Pushes = chat.Decisions(ownRows{s, pusherOf(k)})
 	x.InFlight, x.Generation = len(s.inFlight), s.generation
 	if q := s.commitQueues[core.Actor{Key: k}]; q != nil {
 		x.Waiting = len(q.results)

@@ -35,6 +35,10 @@ func (s *shardActor) encode(p *proposal, k presence.Key, records []presence.Reco
 			})
 		case presence.Event:
 			s.proposeEvent(p, k, r)
+		case presence.EntryPut:
+			s.tellEntry(p, k, now)
+		case presence.TokenHeld:
+			s.tellToken(p, k, r, now)
 		}
 	}
 	p.writes = profile.Append(p.writes, k, row.Salted(records, s.generation))
@@ -77,6 +81,7 @@ func (s *shardActor) encodeErased(p *proposal, k presence.Key, messages bool, no
 		p.writes = append(p.writes, row.StreamIDs(hour, core.Actor{Key: k}).Delete())
 	}
 	s.forgetRooms(p, k, messages, now)
+	s.forgetPushes(p, k)
 	records, _, err := s.load(k)
 	s.must(err)
 	for _, key := range row.Expiries(k, records) {

@@ -102,6 +102,9 @@ func act(e presence.Edge, a *link.Act) presence.Input {
 		return in
 	case *link.Act_Device:
 		d := w.Device
+		if d.GetDead() != "" {
+			return presence.DropToken{Token: d.Dead}
+		}
 		return presence.SetDevice{Session: session, Conn: c, Device: d.GetDevice(), Provider: d.GetProvider(), Token: d.GetToken(), Forget: d.GetForget()}
 	case *link.Act_Erase:
 		return presence.Erase{Naming: a.GetNaming(), Messages: a.GetMessages()}

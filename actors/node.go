@@ -31,6 +31,10 @@ type Config struct {
 	RoomDefaults map[string]*wire.RoomSettings
 	// RoomEvents are the kinds of such rooms whose entries are events; "*": all.
 	RoomEvents []string
+	// Push has those who are away be told of messages, by events.
+	Push bool
+	// Upgraded says that no node is of a build without push. Default: none is.
+	Upgraded func() bool
 	// Clock tells the time. It may be corrected, but does not show what is wrong for a moment. Default: time.Now.
 	Clock func() time.Time
 	// Store keeps what is durable, and opens and closes the shards; required.

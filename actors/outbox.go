@@ -185,6 +185,9 @@ func (s *shardActor) complete(a *activation, in presence.Input, now time.Time) (
 	case presence.TransferIn:
 		in.NewEpoch = newEpoch()
 		return in, nil
+	case presence.SetDevice:
+		in.Push = s.node.pushes()
+		return in, nil
 	case presence.Purge:
 		if in.Epoch == 0 {
 			in.Epoch = newEpoch()

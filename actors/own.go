@@ -24,8 +24,10 @@ type ownKind struct {
 }
 
 var ownKinds = map[string]ownKind{
-	chat.RoomKind: {link.KindRoom, chat.RestoreRoom},
-	chat.ListKind: {link.KindUser, chat.RestoreList},
+	chat.RoomKind:   {link.KindRoom, chat.RestoreRoom},
+	chat.ListKind:   {link.KindUser, chat.RestoreList},
+	chat.PusherKind: {link.KindUser, chat.RestorePusher},
+	chat.TokenKind:  {link.KindUser, chat.RestoreToken},
 }
 
 // placeOf says by whose shard an actor of a kind is found.
@@ -184,6 +186,9 @@ func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 	if told := m.in.Told; told.GetOther() != "" {
 		m.in.Blocks = s.lookAt(a.key, now).Blocks(told.Other)
 	}
+	if m.in.Push = s.node.cfg.Push; a.own.kind == chat.PusherKind {
+		m.in.Reach = s.reach(a.key, now)
+	}
 	out := a.own.Step(now, &m.in, ownRows{s, a.name()})
 	owed := len(s.transfers.order)
 	seq, err := s.keepOwn(a, m, &out, now)
@@ -199,13 +204,13 @@ func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 	if !out.Wait {
 		result.reply = acted(m.up, out.Reply)
 	}
-	if len(out.Tells) > 0 && result.reply != nil {
+	if out.Awaits() && result.reply != nil {
 		s.hold(m.up, result.reply, owed, now)
 		result.reply = nil
 	}
 	result.effects = s.ownEffects(a, m, &out)
 	a.emit(ctx, result)
-	if m.in.Wire == nil {
+	if m.in.Wire == nil && !out.Wait {
 		s.resume(a)
 	}
 }
@@ -302,10 +307,10 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 	p, u := &proposal{byCommand: true, whole: true, writes: writes}, &userRecords{queue: s.queueOf(a)}
 	for _, t := range out.Tells {
 		t.To.App = a.key.App
-		told, _ := proto.Marshal(t.What)
-		s.proposeTransfer(p, row.StoredTransfer{From: a.name(), To: t.To, At: now, Told: told})
+		s.proposeTold(p, a.name(), t.To, t.What, now)
 	}
 	s.proposeRoomEvents(p, a.key, out.Said)
+	s.proposePushes(p, a.key, out.Pushes, now)
 	s.showUncommitted(p, 0)
 	u.queue.proposed, p.users = append(u.queue.proposed, u), append(p.users, u)
 	if err := s.propose(p, now); err != nil {

@@ -77,13 +77,13 @@ func (s *shardActor) giveOutcome(t *transfer, limit bool, now time.Time) {
 }
 
 // releaseHeld answers what has waited for long, once a second. A contact or a block is what it is, and a push will tell
-// if that changes; of a wish to be notified nothing else would.
+// if that changes; of a wish to be notified, or a push token, nothing else would.
 func (s *shardActor) releaseHeld(now time.Time) {
 	rest := s.transfers.held[:0]
 	for _, a := range s.transfers.held {
 		if a.up != nil && now.Sub(a.since) >= maxHold && a.seq <= s.durable {
 			reply := a.reply
-			if a.up.GetAct().GetNotifyWhen() != nil {
+			if act := a.up.GetAct(); act.GetNotifyWhen() != nil || act.GetDevice() != nil {
 				reply = closedReply(reply)
 			}
 			s.out.send(sender(a.up), reply)

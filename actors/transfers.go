@@ -265,6 +265,11 @@ func transferInput(t *link.Transfer) presence.Input {
 		in.What = *p
 	case *link.Transfer_Erased:
 		in.What = presence.Erased{}
+	case *link.Transfer_Told:
+		if t.GetKind() != "" || t.GetFromKind() != chat.TokenKind {
+			return nil
+		}
+		in.What = presence.TokenTaken{Since: toldOf(w.Told).GetHolds()}
 	default:
 		return nil
 	}

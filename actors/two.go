@@ -88,9 +88,5 @@ func (s *shardActor) forgetRooms(p *proposal, k core.Key, messages bool, now tim
 }
 
 func (s *shardActor) tellRoom(p *proposal, k core.Key, room string, what *chat.Told, now time.Time) {
-	told, _ := proto.Marshal(what)
-	s.proposeTransfer(p, row.StoredTransfer{
-		From: listOf(k), To: core.Actor{Kind: chat.RoomKind, Key: core.Key{App: k.App, User: room}}, At: now,
-		Told: told,
-	})
+	s.proposeTold(p, listOf(k), roomOf(core.Key{App: k.App, User: room}), what, now)
 }

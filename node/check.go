@@ -131,7 +131,7 @@ func (c *Config) checkHooks() error {
 				"bytes in base64")
 		}
 	}
-	c.Events = c.Events || c.Webhook != "" || len(c.RoomEvents) > 0
+	c.Events = c.Events || c.Webhook != "" || len(c.RoomEvents) > 0 || c.Push
 	for _, kind := range slices.AppendSeq(slices.Clone(c.RoomEvents), maps.Keys(c.checkedKinds())) {
 		if kind != "*" && !wire.ValidRoom(kind+":x") {
 			return fmt.Errorf("room-events, check-rooms: %q is no kind of room; write one such as team, or *", kind)

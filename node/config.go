@@ -67,6 +67,7 @@ type Config struct {
 	WebhookAllowHTTP bool          `name:"webhook-allow-http" default:"false" help:"let webhook and audience-hook be http to other machines, where bodies can be read on the way"`
 	AudienceHook     string        `name:"audience-hook" default:"" help:"URL that is asked for the contacts of a user, for applications that keep them"`
 	RoomEvents       []string      `name:"room-events" default:"" help:"kinds of rooms whose entries are events, or *; switches events on"`
+	Push             bool          `name:"push" default:"false" help:"make the events push.request and push.cancel, for those who are away; switches events on"`
 	CheckHook        string        `name:"check-hook" default:"" help:"URL that is asked before what a client writes into a room is stored"`
 	CheckRooms       []string      `name:"check-rooms" default:"*" help:"kinds of rooms for check-hook, or *; KIND:allow stores messages while it fails"`
 	CheckTimeout     time.Duration `name:"check-timeout" default:"1s" min:"100ms" max:"5s" help:"time for the answer of check-hook"`

@@ -210,8 +210,8 @@ func (n *Node) startCore() error {
 		Logger: n.log,
 		Clock:  n.clock.Now,
 		Store:  n.durable, Behind: n.durable.Behind, EventsKept: n.cfg.EventsKeep, OnEvents: n.news,
-		RoomEvents: n.cfg.RoomEvents,
-		Records:    func() uint8 { return uint8(n.writes.Load()) },
+		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Upgraded: n.anyUser,
+		Records: func() uint8 { return uint8(n.writes.Load()) },
 	}
 	if n.members != nil {
 		cfg.Route, cfg.Alive, cfg.Others = n.members.Route, n.members.Alive, n.members.Others

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"muster/actors/core"
@@ -33,6 +34,8 @@ type Input struct {
 	Pages     int                // of several rooms, which share the bytes of one
 	Defaults  *wire.RoomSettings // of the room's kind
 	Waited    bool               // it is given again: see Output.Wait
+	Push      bool               // is switched on
+	Reach     *Reach             // of a pusher's user
 
 	From    string // who tells
 	Told    *Told
@@ -59,10 +62,11 @@ type Output struct {
 	Puts   []core.Put
 	Tells  []Tell
 	Said   []*wire.RoomMessage
-	Alone  *wire.Push // for the sessions of Input.User, or of the list's
-	After  []Personal // follows Said
-	Cast   *wire.Push // for those who are there, if they keep up
-	Joined string     // a room that the list's user belongs to now
+	Alone  *wire.Push        // for the sessions of Input.User, or of the list's
+	After  []Personal        // follows Said
+	Cast   *wire.Push        // for those who are there, if they keep up
+	Joined string            // a room that the list's user belongs to now
+	Pushes []*wire.PushEvent // are made durable with Puts
 	Reply  Reply
 	Due    int64 // Unix ms: give the actor Input.Due then; 0: it needs none, or has one
 	NotDue int64 // an earlier Due that does not count any more
@@ -72,6 +76,11 @@ type Output struct {
 
 	Wait  bool // nothing more was done: give the input again when the actor has been told something
 	Again bool // of what was told a part is done: it has to be told again
+}
+
+// Awaits reports that the answer waits until other actors have taken what they are told. Pushers have no say in it.
+func (o *Output) Awaits() bool {
+	return slices.ContainsFunc(o.Tells, func(t Tell) bool { return t.To.Kind != PusherKind })
 }
 
 // Reply answers a command.

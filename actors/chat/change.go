@@ -95,6 +95,7 @@ func (s *step) replace(of *Entry, m *wire.RoomMessage) {
 	}
 	if m.Deleted {
 		s.dropReactions(of)
+		s.planDeleted(of)
 	}
 	s.head.Bytes -= of.size()
 	present(of.Said, m)

@@ -52,7 +52,10 @@ type Head struct {
 	Reacted       []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages whose reactions no entry has told yet, …
 	ReactedAt     int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // … and when the last such entry was written
 	Growing       []*Growing             `protobuf:"bytes,24,rep,name=growing,proto3" json:"growing,omitempty"`
-	Receipts      bool                   `protobuf:"varint,25,opt,name=receipts,proto3" json:"receipts,omitempty"` // there is a row of them
+	Receipts      bool                   `protobuf:"varint,25,opt,name=receipts,proto3" json:"receipts,omitempty"`                   // there is a row of them
+	NextRound     *Round                 `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"` // for push: the one that is planned, …
+	Round         *Round                 `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                          // … the one that is under way, …
+	RoundAt       int64                  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`      // … and when the last one began
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -262,6 +265,27 @@ func (x *Head) GetReceipts() bool {
 	return false
 }
 
+func (x *Head) GetNextRound() *Round {
+	if x != nil {
+		return x.NextRound
+	}
+	return nil
+}
+
+func (x *Head) GetRound() *Round {
+	if x != nil {
+		return x.Round
+	}
+	return nil
+}
+
+func (x *Head) GetRoundAt() int64 {
+	if x != nil {
+		return x.RoundAt
+	}
+	return 0
+}
+
 // Member is somebody who belongs to the room, or did: who has left goes on to have written what is there.
 type Member struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -285,6 +309,8 @@ type Member struct {
 	Skip          uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                 // … and the last of them whose number is round: see Entry
 	Newest        []byte                 `protobuf:"bytes,20,opt,name=newest,proto3" json:"newest,omitempty"`                              // the greatest client id that it has used: a greater one need not be looked up
 	Number        uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"`                             // stands for it where an erasure would not find its name; 0: none yet
+	Told          uint64                 `protobuf:"varint,22,opt,name=told,proto3" json:"told,omitempty"`                                 // the last message that its pusher knows to be unread, …
+	ToldAt        int64                  `protobuf:"varint,23,opt,name=told_at,json=toldAt,proto3" json:"told_at,omitempty"`               // … and when a round told it so
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -455,6 +481,20 @@ func (x *Member) GetNewest() []byte {
 func (x *Member) GetNumber() uint32 {
 	if x != nil {
 		return x.Number
+	}
+	return 0
+}
+
+func (x *Member) GetTold() uint64 {
+	if x != nil {
+		return x.Told
+	}
+	return 0
+}
+
+func (x *Member) GetToldAt() int64 {
+	if x != nil {
+		return x.ToldAt
 	}
 	return 0
 }
@@ -692,6 +732,9 @@ type Told struct {
 	//	*Told_Erased
 	//	*Told_Due
 	//	*Told_Failed
+	//	*Told_Unread
+	//	*Told_Outbox
+	//	*Told_Holds
 	What          isTold_What `protobuf_oneof:"what"`
 	Other         string      `protobuf:"bytes,4,opt,name=other,proto3" json:"other,omitempty"`    // with member: whom the user shares the room with, if it is a room of two
 	Bodies        bool        `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"` // with erased: and all that I have said
@@ -782,6 +825,33 @@ func (x *Told) GetFailed() *Later {
 	return nil
 }
 
+func (x *Told) GetUnread() *Unread {
+	if x != nil {
+		if x, ok := x.What.(*Told_Unread); ok {
+			return x.Unread
+		}
+	}
+	return nil
+}
+
+func (x *Told) GetOutbox() bool {
+	if x != nil {
+		if x, ok := x.What.(*Told_Outbox); ok {
+			return x.Outbox
+		}
+	}
+	return false
+}
+
+func (x *Told) GetHolds() int64 {
+	if x != nil {
+		if x, ok := x.What.(*Told_Holds); ok {
+			return x.Holds
+		}
+	}
+	return 0
+}
+
 func (x *Told) GetOther() string {
 	if x != nil {
 		return x.Other
@@ -827,6 +897,18 @@ type Told_Failed struct {
 	Failed *Later `protobuf:"bytes,8,opt,name=failed,proto3,oneof"` // a room: I have not
 }
 
+type Told_Unread struct {
+	Unread *Unread `protobuf:"bytes,9,opt,name=unread,proto3,oneof"` // a room, to a pusher
+}
+
+type Told_Outbox struct {
+	Outbox bool `protobuf:"varint,10,opt,name=outbox,proto3,oneof"` // a user, to its pusher: look at it
+}
+
+type Told_Holds struct {
+	Holds int64 `protobuf:"varint,11,opt,name=holds,proto3,oneof"` // a user: I have registered this push token then, Unix ms; 0: no more. A token: give it up
+}
+
 func (*Told_Member) isTold_What() {}
 
 func (*Told_Blocks) isTold_What() {}
@@ -836,6 +918,12 @@ func (*Told_Erased) isTold_What() {}
 func (*Told_Due) isTold_What() {}
 
 func (*Told_Failed) isTold_What() {}
+
+func (*Told_Unread) isTold_What() {}
+
+func (*Told_Outbox) isTold_What() {}
+
+func (*Told_Holds) isTold_What() {}
 
 // Keys are the reactions of one member to one message.
 type Keys struct {
@@ -1190,7 +1278,7 @@ var File_actors_chat_chat_proto protoreflect.FileDescriptor
 
 const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xed\x04\n" +
+	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x16actors/chat/push.proto\x1a\x19clients/wire/muster.proto\"\xe5\x05\n" +
 	"\x04Head\x12\x12\n" +
 	"\x04made\x18\x01 \x01(\x03R\x04made\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x14\n" +
@@ -1220,7 +1308,11 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
 	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12.\n" +
 	"\agrowing\x18\x18 \x03(\v2\x14.muster.chat.GrowingR\agrowing\x12\x1a\n" +
-	"\breceipts\x18\x19 \x01(\bR\breceipts\"\xea\x03\n" +
+	"\breceipts\x18\x19 \x01(\bR\breceipts\x121\n" +
+	"\n" +
+	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
+	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\"\x97\x04\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x12\n" +
@@ -1244,7 +1336,9 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\aentries\x18\x12 \x01(\x04R\aentries\x12\x12\n" +
 	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x16\n" +
 	"\x06newest\x18\x14 \x01(\fR\x06newest\x12\x16\n" +
-	"\x06number\x18\x15 \x01(\rR\x06number\"\xf7\x01\n" +
+	"\x06number\x18\x15 \x01(\rR\x06number\x12\x12\n" +
+	"\x04told\x18\x16 \x01(\x04R\x04told\x12\x17\n" +
+	"\atold_at\x18\x17 \x01(\x03R\x06toldAt\"\xf7\x01\n" +
 	"\x05Entry\x12*\n" +
 	"\x04said\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\x04said\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\x12\x10\n" +
@@ -1262,13 +1356,17 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x06digest\x18\x03 \x01(\x04R\x06digest\"Y\n" +
 	"\x04Kept\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12;\n" +
-	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xf6\x01\n" +
+	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xd7\x02\n" +
 	"\x04Told\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
 	"\x06erased\x18\x03 \x01(\bH\x00R\x06erased\x12&\n" +
 	"\x03due\x18\a \x01(\v2\x12.muster.chat.LaterH\x00R\x03due\x12,\n" +
-	"\x06failed\x18\b \x01(\v2\x12.muster.chat.LaterH\x00R\x06failed\x12\x14\n" +
+	"\x06failed\x18\b \x01(\v2\x12.muster.chat.LaterH\x00R\x06failed\x12-\n" +
+	"\x06unread\x18\t \x01(\v2\x13.muster.chat.UnreadH\x00R\x06unread\x12\x18\n" +
+	"\x06outbox\x18\n" +
+	" \x01(\bH\x00R\x06outbox\x12\x16\n" +
+	"\x05holds\x18\v \x01(\x03H\x00R\x05holds\x12\x14\n" +
 	"\x05other\x18\x04 \x01(\tR\x05other\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
 	"\x05ended\x18\x06 \x01(\bR\x05endedB\x06\n" +
@@ -1322,23 +1420,28 @@ var file_actors_chat_chat_proto_goTypes = []any{
 	(*Marks)(nil),                     // 9: muster.chat.Marks
 	(*Mark)(nil),                      // 10: muster.chat.Mark
 	(*Later)(nil),                     // 11: muster.chat.Later
-	(*wire.RoomMessage)(nil),          // 12: muster.v1.RoomMessage
-	(*wire.ConversationSettings)(nil), // 13: muster.v1.ConversationSettings
-	(*wire.ScheduledMessage)(nil),     // 14: muster.v1.ScheduledMessage
+	(*Round)(nil),                     // 12: muster.chat.Round
+	(*wire.RoomMessage)(nil),          // 13: muster.v1.RoomMessage
+	(*wire.ConversationSettings)(nil), // 14: muster.v1.ConversationSettings
+	(*Unread)(nil),                    // 15: muster.chat.Unread
+	(*wire.ScheduledMessage)(nil),     // 16: muster.v1.ScheduledMessage
 }
 var file_actors_chat_chat_proto_depIdxs = []int32{
 	7,  // 0: muster.chat.Head.growing:type_name -> muster.chat.Growing
-	12, // 1: muster.chat.Entry.said:type_name -> muster.v1.RoomMessage
-	13, // 2: muster.chat.Kept.settings:type_name -> muster.v1.ConversationSettings
-	11, // 3: muster.chat.Told.due:type_name -> muster.chat.Later
-	11, // 4: muster.chat.Told.failed:type_name -> muster.chat.Later
-	10, // 5: muster.chat.Marks.marks:type_name -> muster.chat.Mark
-	14, // 6: muster.chat.Later.message:type_name -> muster.v1.ScheduledMessage
-	7,  // [7:7] is the sub-list for method output_type
-	7,  // [7:7] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	12, // 1: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	12, // 2: muster.chat.Head.round:type_name -> muster.chat.Round
+	13, // 3: muster.chat.Entry.said:type_name -> muster.v1.RoomMessage
+	14, // 4: muster.chat.Kept.settings:type_name -> muster.v1.ConversationSettings
+	11, // 5: muster.chat.Told.due:type_name -> muster.chat.Later
+	11, // 6: muster.chat.Told.failed:type_name -> muster.chat.Later
+	15, // 7: muster.chat.Told.unread:type_name -> muster.chat.Unread
+	10, // 8: muster.chat.Marks.marks:type_name -> muster.chat.Mark
+	16, // 9: muster.chat.Later.message:type_name -> muster.v1.ScheduledMessage
+	10, // [10:10] is the sub-list for method output_type
+	10, // [10:10] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_chat_proto_init() }
@@ -1346,12 +1449,16 @@ func file_actors_chat_chat_proto_init() {
 	if File_actors_chat_chat_proto != nil {
 		return
 	}
+	file_actors_chat_push_proto_init()
 	file_actors_chat_chat_proto_msgTypes[5].OneofWrappers = []any{
 		(*Told_Member)(nil),
 		(*Told_Blocks)(nil),
 		(*Told_Erased)(nil),
 		(*Told_Due)(nil),
 		(*Told_Failed)(nil),
+		(*Told_Unread)(nil),
+		(*Told_Outbox)(nil),
+		(*Told_Holds)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

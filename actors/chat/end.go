@@ -4,8 +4,6 @@ import (
 	"math"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/core"
 	"muster/clients/wire"
 )
@@ -55,9 +53,11 @@ func (r *Room) empty() {
 // letGo drops members of a room that has ended, and tells their lists. When there are none the id waits to be free.
 func (s *step) letGo() {
 	n := 0
-	s.rows.Each(memberRow(""), memberRow("\xff"), func(at core.Row, _ func(proto.Message)) bool {
-		s.put(at, nil)
-		s.tell(at.ID, &Told{What: &Told_Member{Member: false}, Ended: true})
+	s.eachMember("", func(user string, m *Member) bool {
+		m.Role = uint32(NoRole)
+		s.put(memberRow(user), nil)
+		s.tell(user, &Told{What: &Told_Member{Member: false}, Ended: true})
+		s.retell(user, m)
 		n++
 		return n < tellAtOnce
 	})

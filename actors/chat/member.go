@@ -59,6 +59,7 @@ func (s *step) become(users []string, as Role, banned int64) (changes []*wire.Me
 		s.out.Narrowed = s.out.Narrowed || as < was || banned != 0
 		if was == NoRole || as == NoRole {
 			s.tellList(user, m)
+			s.retell(user, m)
 		}
 		if was != as {
 			changes = append(changes, s.name(user, m))

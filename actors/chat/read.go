@@ -21,8 +21,9 @@ func (s *step) read(m *wire.Read) Reply {
 	return Reply{Wire: &wire.Reply{Body: &wire.Reply_Read{Read: s.conversation(s.in.User, by, s.rows)}}}
 }
 
-// tellRead tells all of the caller's devices how far it has read.
+// tellRead tells the caller's pusher, and all of its devices, how far it has read.
 func (s *step) tellRead(by *Member) {
+	s.retell(s.in.User, by)
 	s.tellCaller(&wire.Push{Conversations: []*wire.Conversation{s.conversation(s.in.User, by, s.rows)}})
 }
 
@@ -77,6 +78,11 @@ func latest(list []uint64, offset uint64) []uint64 {
 	return list[max(len(list)-100, 0):]
 }
 
+// unread is how many messages of others a member has not read.
+func (r *Room) unread(by *Member) uint64 {
+	return r.head.Count - by.ReadCount - (by.Sent - by.ReadSent)
+}
+
 // mentions is how many messages mention a member that it has not read.
 func (r *Room) mentions(by *Member) (n uint64) {
 	behind := func(list, other []uint64) {
@@ -108,7 +114,7 @@ func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
 func (r *Room) conversation(user string, by *Member, rows core.Rows) *wire.Conversation {
 	c := &wire.Conversation{
 		Room: r.id, User: by.Other, Epoch: wire.EpochWord(r.Epoch()), Head: r.head.Offset, At: uint64(r.head.At),
-		Read: by.Read, Unread: r.head.Count - by.ReadCount - (by.Sent - by.ReadSent), Mentions: r.mentions(by),
+		Read: by.Read, Unread: r.unread(by), Mentions: r.mentions(by),
 		Large: r.Large(), Ticks: r.ticks(user, rows),
 	}
 	if m := r.markOf(user, rows); m.GetRead() == by.Read { // else an ack has to show what was read

@@ -4,8 +4,10 @@ import "muster/actors/core"
 
 // Kinds of actors, as their rows are kept under.
 const (
-	RoomKind = "lasting"
-	ListKind = "conversations"
+	RoomKind   = "lasting"
+	ListKind   = "conversations"
+	PusherKind = "pushes"
+	TokenKind  = "token"
 )
 
 // Kinds of rows: those with a capital letter are numbered.

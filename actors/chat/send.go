@@ -62,6 +62,7 @@ func (s *step) post(m *wire.Send, by *Member) Reply {
 	}
 	if !blocked {
 		s.noteMentions(mentions, by)
+		s.planMessage(len(mentions) > 0)
 	}
 	if moved {
 		s.tellRead(by)

@@ -1,6 +1,9 @@
 package chat
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // due does all that has waited for this time.
 func (s *step) due() {
@@ -20,6 +23,7 @@ func (s *step) due() {
 	}
 	s.tellReactions(nil)
 	s.endSilent()
+	s.goRound()
 }
 
 // wakeAt has the log trimmed, and members told, at a time that is yet to come; 0: there is nothing to wait for.
@@ -35,7 +39,7 @@ func earlier(a, b int64) int64 {
 
 // setAlarm has the shard wake the room for the earliest of its stored times, on whichever node.
 func (s *step) setAlarm() {
-	next := s.head.Due
+	next := earlier(s.head.Due, s.roundDue())
 	if len(s.head.Reacted) > 0 {
 		next = earlier(next, s.head.ReactedAt+tellEvery)
 	}
@@ -57,9 +61,12 @@ func (s *step) setAlarm() {
 
 // Deadline implements Actor. What people wait for is on time; the alarm alone may be two seconds late.
 func (r *Room) Deadline() (time.Time, bool) {
-	at := earlier(r.last.Add(stay).UnixMilli()+1, r.marksDue)
+	at := earlier(cmp.Or(r.roundDue(), r.last.Add(stay).UnixMilli()+1), r.marksDue)
 	if len(r.head.Reacted) > 0 {
 		at = earlier(at, r.head.ReactedAt+tellEvery)
 	}
 	return time.UnixMilli(at), true
 }
+
+// Idle implements Actor.
+func (r *Room) Idle(now time.Time) bool { return r.roundDue() == 0 && r.idle.Idle(now) }

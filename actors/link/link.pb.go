@@ -2732,6 +2732,7 @@ type DeviceSet struct {
 	Provider      string                 `protobuf:"bytes,2,opt,name=provider,proto3" json:"provider,omitempty"`
 	Token         string                 `protobuf:"bytes,3,opt,name=token,proto3" json:"token,omitempty"`
 	Forget        bool                   `protobuf:"varint,4,opt,name=forget,proto3" json:"forget,omitempty"`
+	Dead          string                 `protobuf:"bytes,5,opt,name=dead,proto3" json:"dead,omitempty"` // nothing else but: this token ends, on whichever device
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2792,6 +2793,13 @@ func (x *DeviceSet) GetForget() bool {
 		return x.Forget
 	}
 	return false
+}
+
+func (x *DeviceSet) GetDead() string {
+	if x != nil {
+		return x.Dead
+	}
+	return ""
 }
 
 type OutboxAck struct {
@@ -7968,12 +7976,13 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x15\n" +
 	"\x06ttl_ms\x18\x02 \x01(\x03R\x05ttlMs\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\bR\x03end\x12\x16\n" +
-	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"m\n" +
+	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\x81\x01\n" +
 	"\tDeviceSet\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x1a\n" +
 	"\bprovider\x18\x02 \x01(\tR\bprovider\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\tR\x05token\x12\x16\n" +
-	"\x06forget\x18\x04 \x01(\bR\x06forget\"\x8d\x01\n" +
+	"\x06forget\x18\x04 \x01(\bR\x06forget\x12\x12\n" +
+	"\x04dead\x18\x05 \x01(\tR\x04dead\"\x8d\x01\n" +
 	"\tOutboxAck\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +

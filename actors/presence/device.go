@@ -19,12 +19,13 @@ type device struct {
 	start           Position // where it began to read
 	cursor          uint64   // it has acked all up to this
 	seen            uint32   // Unix day
+	since           int64    // when its token was last registered with push on, Unix ms
 }
 
 func dayOf(now int64) uint32 { return uint32(now / 86_400_000) }
 
 func (d *device) record() DeviceSet {
-	return DeviceSet{d.id, d.provider, d.token, d.start.Epoch, d.start.Offset, d.seen}
+	return DeviceSet{d.id, d.provider, d.token, d.start.Epoch, d.start.Offset, d.seen, d.since}
 }
 
 func (o *outbox) device(id string) *device {
@@ -64,6 +65,7 @@ func (o *outbox) register(now int64, d device, out *Output) *device {
 func (o *outbox) unregister(i int, out *Output) {
 	id := o.devices[i].id
 	o.sweepStale(out) // that this device had acked them is all that keeps them from coming back
+	o.devices[i].giveUp(out)
 	out.Records = append(out.Records, DeviceGone{id})
 	o.devices = slices.Delete(o.devices, i, i+1)
 	o.readers = slices.DeleteFunc(o.readers, func(r reader) bool { return r.device == id })
@@ -119,18 +121,12 @@ func (u *User) setDevice(now int64, in *SetDevice, out *Output) Reply {
 		return Reply{}
 	}
 	d := o.device(id)
-	if d == nil {
-		if d = o.register(now, device{id: id, provider: in.Provider, token: in.Token}, out); d == nil {
-			return Reply{Code: Limit, Message: "registered devices"}
-		}
-		return Reply{}
+	if d != nil {
+		o.ack(now, d, d.cursor, out)
+	} else if d = o.register(now, device{id: id, provider: in.Provider, token: in.Token}, out); d == nil {
+		return Reply{Code: Limit, Message: "registered devices"}
 	}
-	o.ack(now, d, d.cursor, out)
-	if d.provider != in.Provider || d.token != in.Token {
-		d.provider, d.token = in.Provider, in.Token
-		out.Records = append(out.Records, d.record())
-	}
-	return Reply{}
+	return Reply{AwaitsTransfers: u.setToken(now, d, in, out)}
 }
 
 // expireDevices forgets registrations that were not seen for long; one that reads is.
@@ -153,5 +149,11 @@ func (u *User) expireDevices(now int64, out *Output) {
 	}
 }
 
-// due is when the registration expires, Unix ms.
-func (d *device) due() int64 { return int64(d.seen+deviceDays+1) * 86_400_000 }
+// due is when the registration expires, Unix ms: not before its push token does.
+func (d *device) due() int64 {
+	due := int64(d.seen+deviceDays+1) * 86_400_000
+	if d.held() {
+		return max(due, d.since+tokenLasts)
+	}
+	return due
+}

@@ -68,6 +68,7 @@ type SetDevice struct {
 	Provider string // at most 32 bytes
 	Token    string // at most 4 KiB; empty: no push
 	Forget   bool
+	Push     bool // is switched on: the token is taken from whoever has it
 }
 
 // NotifyWhen, given to who asks, waits for User to come online (to the asker's eyes) and

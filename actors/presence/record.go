@@ -160,6 +160,7 @@ type (
 		Provider, Token string
 		Epoch, Offset   uint64
 		Seen            uint32 // Unix day
+		Since           int64  // when the token was last registered with push on, Unix ms
 	}
 	// DeviceGone ends a registration, and its CursorSet.
 	DeviceGone struct{ Device string }

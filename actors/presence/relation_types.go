@@ -49,7 +49,7 @@ const (
 )
 
 // Transferred is what a change of one user tells another, across shards: Handshake,
-// BlockedBy, NotifyWhen, Publish or Erased.
+// BlockedBy, NotifyWhen, Publish or Erased. Or what a push token tells: TokenTaken.
 type Transferred interface{ transferred() }
 
 // Handshake is a stanza about the request with that serial: Unix ms of the subscribe, at

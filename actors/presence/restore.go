@@ -135,6 +135,7 @@ func (r DeviceSet) restore(u *User) {
 	o := u.needOutbox()
 	o.devices = append(o.devices, device{
 		id: r.Device, provider: r.Provider, token: r.Token, start: Position{r.Epoch, r.Offset}, seen: r.Seen,
+		since: r.Since,
 	})
 }
 

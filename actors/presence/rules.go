@@ -162,6 +162,9 @@ func (u *User) revoke(now int64, in *Revoke, out *Output) Reply {
 	if r.Before != was {
 		r.join(out)
 	}
+	if in.Before > 0 { // whoever had such a token may have registered any of them
+		u.endTokens(out, (*device).held)
+	}
 	u.endAll(now, Revoked, CloseConn{Code: CloseRevoked, Reason: "revoked"}, out, func(s *session) bool {
 		return s.id != "" && u.isRevoked(s.iat, s.jti)
 	})

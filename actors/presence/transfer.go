@@ -24,6 +24,8 @@ func (u *User) takeTransfer(now int64, in *TransferIn, out *Output) Reply {
 		r = u.await(now, in.From, what, out)
 	case Publish:
 		r = u.receivedEntry(now, in, what, out)
+	case TokenTaken:
+		u.loseToken(in.From, what.Since, out)
 	case Erased:
 		u.forget(in.From, out)
 	default:
@@ -102,6 +104,7 @@ func (u *User) forget(from string, out *Output) {
 // again changes nothing.
 func (u *User) erase(now int64, in *Erase, out *Output) Reply {
 	u.showMarker(now, Kicked)
+	u.endTokens(out, (*device).held)
 	out.Records = append(out.Records, Erased{Messages: in.Messages})
 	m := u.needOptional()
 	if m.revoked.some() {

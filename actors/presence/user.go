@@ -151,6 +151,8 @@ func (u *User) applyOwned(now int64, in Input, out *Output) {
 		out.Reply = u.importRows(&in, out)
 	case SetDevice:
 		out.Reply = u.setDevice(now, &in, out)
+	case DropToken:
+		u.endTokens(out, func(d *device) bool { return d.token == in.Token })
 	case NotifyWhen:
 		out.Reply = u.notifyWhen(&in, out)
 	case TransferIn:

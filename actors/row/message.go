@@ -40,11 +40,14 @@ func (c *Claim) record(presence.RecordRow) presence.ClaimSet {
 }
 
 func deviceOf(r presence.DeviceSet) *Device {
-	return &Device{Provider: r.Provider, Token: r.Token, Epoch: r.Epoch, Offset: r.Offset, Seen: r.Seen}
+	return &Device{Provider: r.Provider, Token: r.Token, Epoch: r.Epoch, Offset: r.Offset, Seen: r.Seen, Since: r.Since}
 }
 
 func (m *Device) record(at presence.RecordRow) presence.DeviceSet {
-	return presence.DeviceSet{Device: at.ID, Provider: m.Provider, Token: m.Token, Epoch: m.Epoch, Offset: m.Offset, Seen: m.Seen}
+	return presence.DeviceSet{
+		Device: at.ID, Provider: m.Provider, Token: m.Token, Epoch: m.Epoch, Offset: m.Offset, Seen: m.Seen,
+		Since: m.Since,
+	}
 }
 
 func notifyOf(r presence.NotifySet) *Notify {

@@ -310,7 +310,8 @@ type Device struct {
 	Token         string                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
 	Epoch         uint64                 `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Offset        uint64                 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
-	Seen          uint32                 `protobuf:"varint,5,opt,name=seen,proto3" json:"seen,omitempty"` // Unix day
+	Seen          uint32                 `protobuf:"varint,5,opt,name=seen,proto3" json:"seen,omitempty"`   // Unix day
+	Since         int64                  `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"` // when the token was last registered with push on, Unix ms
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -376,6 +377,13 @@ func (x *Device) GetOffset() uint64 {
 func (x *Device) GetSeen() uint32 {
 	if x != nil {
 		return x.Seen
+	}
+	return 0
+}
+
+func (x *Device) GetSince() int64 {
+	if x != nil {
+		return x.Since
 	}
 	return 0
 }
@@ -1241,13 +1249,14 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x06tokens\x18\x02 \x03(\v2\x19.muster.row.Revoked.TokenR\x06tokens\x1a/\n" +
 	"\x05Token\x12\x10\n" +
 	"\x03jti\x18\x01 \x01(\tR\x03jti\x12\x14\n" +
-	"\x05until\x18\x02 \x01(\x03R\x05until\"|\n" +
+	"\x05until\x18\x02 \x01(\x03R\x05until\"\x92\x01\n" +
 	"\x06Device\x12\x1a\n" +
 	"\bprovider\x18\x01 \x01(\tR\bprovider\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x14\n" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12\x16\n" +
 	"\x06offset\x18\x04 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04seen\x18\x05 \x01(\rR\x04seen\"6\n" +
+	"\x04seen\x18\x05 \x01(\rR\x04seen\x12\x14\n" +
+	"\x05since\x18\x06 \x01(\x03R\x05since\"6\n" +
 	"\x06Notify\x12\x14\n" +
 	"\x05until\x18\x01 \x01(\x03R\x05until\x12\x16\n" +
 	"\x06hidden\x18\x02 \x01(\rR\x06hidden\"`\n" +

@@ -48,6 +48,7 @@ type deviceRequest struct {
 		Provider string `json:"provider,omitempty" doc:"Whose push service: fcm, apns, webpush or a name of the application's; at most 32 bytes"`
 		Token    string `json:"token,omitempty" doc:"What that service knows the device by; at most 4 KiB. Empty: no push any more"`
 		Forget   bool   `json:"forget,omitempty" doc:"Entries of the outbox do not wait for the device any more"`
+		Dead     string `json:"dead,omitempty" maxLength:"4096" doc:"Alone: a token that its service knows no more"`
 	}
 }
 
@@ -97,6 +98,13 @@ func (a *API) notifyWhen(ctx context.Context, in *notifyWhenRequest) (empty, err
 
 func (a *API) device(ctx context.Context, in *deviceRequest) (empty, error) {
 	b := &in.Body
+	if b.Dead != "" {
+		if b.Provider != "" || b.Token != "" || b.Forget {
+			return empty{}, badRequest("body.dead: goes with nothing else")
+		}
+		dead := &link.DeviceSet{Dead: b.Dead}
+		return empty{}, a.act(ctx, &link.Act{User: in.ID, What: &link.Act_Device{Device: dead}})
+	}
 	from := request.Caller{User: in.ID, Device: in.Device}
 	_, err := a.do(ctx, from, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{
 		Provider: b.Provider, Token: b.Token, Forget: b.Forget,

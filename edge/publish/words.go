@@ -4,7 +4,7 @@ import "muster/actors/presence"
 
 // Words of the wire for the numbers of package presence.
 var (
-	classes = [...]string{presence.Normal: "normal", presence.Critical: "critical", presence.LowUrgency: "presence"}
+	classes = presence.Urgencies
 	types   = [...]string{presence.MessageEntry: "message", presence.NotifyEntry: "notify_when"}
 	reasons = [...]string{
 		presence.GapAcked: "acked", presence.GapExpired: "ttl", presence.GapCollapsed: "collapsed",

@@ -284,6 +284,10 @@ components:
     DeviceRequestBody:
       additionalProperties: false
       properties:
+        dead:
+          description: "Alone: a token that its service knows no more"
+          maxLength: 4096
+          type: string
         forget:
           description: Entries of the outbox do not wait for the device any more
           type: boolean

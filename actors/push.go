@@ -1,0 +1,121 @@
+package actors
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/clients/wire"
+)
+
+// What a user's pusher is shown of the user, and what users and the actors of push tokens tell each other.
+
+// pushes reports that push is on, and that no node would refuse what it tells. Rooms that last need not ask.
+func (n *Node) pushes() bool { return n.cfg.Push && (n.cfg.Upgraded == nil || n.cfg.Upgraded()) }
+
+func pusherOf(k core.Key) core.Actor { return core.Actor{Kind: chat.PusherKind, Key: k} }
+
+// reach is a user as its pusher must know it; nil while it is being erased.
+func (s *shardActor) reach(k core.Key, now time.Time) *chat.Reach {
+	for r := range s.uncommittedRecords(k) {
+		if isErased(r) {
+			return nil
+		}
+	}
+	u, ms := s.lookAt(k, now), now.UnixMilli()
+	o := u.Unacked(ms)
+	return &chat.Reach{
+		Unknown: s.core.Settling(), ActiveUntil: u.ActiveUntil(), DND: u.DND(ms), Devices: u.PushDevices(ms),
+		List: ownRows{s, listOf(k)}, Reading: o.Reading,
+		Outbox: &chat.Unread{
+			Epoch: o.Epoch, Read: o.Acked, Count: o.Count, Last: teaser(o.Last), Urgent: teaser(o.Critical),
+		},
+	}
+}
+
+func teaser(e *presence.Entry) *chat.Teaser {
+	if e == nil {
+		return nil
+	}
+	return &chat.Teaser{
+		Offset: e.Offset, From: e.Sender, Class: presence.Urgencies[e.Class], ClientId: e.ClientID,
+		Expires: toMs(e.Until),
+	}
+}
+
+// proposePushes stores events with the decision that has made them: each is there once.
+func (s *shardActor) proposePushes(p *proposal, k core.Key, pushes []*wire.PushEvent, now time.Time) {
+	if !s.node.cfg.Push { // what was under way when it was switched off
+		return
+	}
+	for _, e := range pushes {
+		what := wire.EventPushRequest
+		if e.Reason != "" {
+			what = wire.EventPushCancel
+		}
+		data, _ := json.Marshal(e)
+		s.proposeEvent(p, k, presence.Event{Type: what, At: now, JSON: string(data)})
+	}
+}
+
+var lookAtOutbox = &chat.Told{What: &chat.Told_Outbox{Outbox: true}}
+
+// tellEntry has a pusher look at the outbox when an entry is stored. It is a transfer, to outlive this leader.
+func (s *shardActor) tellEntry(p *proposal, k core.Key, now time.Time) {
+	if s.node.pushes() {
+		s.proposeTold(p, core.Actor{Key: k}, pusherOf(k), lookAtOutbox, now)
+	}
+}
+
+func (s *shardActor) tellToken(p *proposal, k core.Key, r presence.TokenHeld, now time.Time) {
+	token := core.Actor{Kind: chat.TokenKind, Key: core.Key{App: k.App, User: r.Key}}
+	s.proposeTold(p, core.Actor{Key: k}, token, &chat.Told{What: &chat.Told_Holds{Holds: r.Since}}, now)
+}
+
+// wakePusher tells a pusher what a step of its user means for it. active is ActiveUntil before that.
+func (s *shardActor) wakePusher(a *activation, active int64, records []presence.Record, now time.Time) {
+	switch rows := (ownRows{s, pusherOf(a.key)}); {
+	case a.user.ActiveUntil() < active && chat.Alarm(rows) != 0:
+		s.tellOwn(rows.of, &chat.Input{Due: true}, nil, now)
+	case slices.ContainsFunc(records, emptiesOutbox) && rows.Get(chat.NoteRow(wire.OutboxKey), &chat.Note{}):
+		s.tellOwn(rows.of, &chat.Input{Told: lookAtOutbox}, nil, now)
+	}
+}
+
+func emptiesOutbox(r presence.Record) bool {
+	switch r := r.(type) {
+	case presence.CursorSet:
+		return true
+	case presence.EntriesDropped:
+		return r.Reason != presence.GapCollapsed // the entry that takes their place tells
+	}
+	return false
+}
+
+// forgetPushes removes the rows of the pusher of a user who is erased.
+func (s *shardActor) forgetPushes(p *proposal, k core.Key) {
+	of, head := pusherOf(k), &chat.PusherHead{}
+	if (ownRows{s, of}).Get(core.Row{Kind: chat.OfHead}, head) {
+		p.writes = append(p.writes, Write{Key: row.ExpiryKey(head.Alarm, of)},
+			row.OwnRange(of, core.Row{Kind: chat.OfHead}, chat.NoteRow("\xff")).Delete())
+	}
+}
+
+func (s *shardActor) proposeTold(p *proposal, from, to core.Actor, what *chat.Told, now time.Time) {
+	told, _ := proto.Marshal(what)
+	s.proposeTransfer(p, row.StoredTransfer{From: from, To: to, At: now, Told: told})
+}
+
+// DropPushToken ends a push token that its service does not know any more, if the user still has it and its shard is
+// open here. It does not block, and may get lost.
+func (n *Node) DropPushToken(app, user, token string) {
+	drop := func(s *shardActor, now time.Time) { s.toUser(nil, app, user, presence.DropToken{Token: token}, now) }
+	n.post(link.ShardOf(app, link.KindUser, user), &request{do: drop, done: func(error) {}})
+}

@@ -1,0 +1,38 @@
+package wire
+
+// Types of the events whose data is a PushEvent.
+const (
+	EventPushRequest = "push.request"
+	EventPushCancel  = "push.cancel"
+)
+
+// OutboxKey is the collapse key of pushes for entries of the outbox. That of a room is its id, which has a colon.
+const OutboxKey = "outbox"
+
+// PushEvent asks for a notification on the devices of a user, or takes one back.
+type PushEvent struct {
+	Devices     []PushDevice `json:"devices"`
+	CollapseKey string       `json:"collapse_key"`   // a later one with this key takes its place
+	Room        string       `json:"room,omitempty"` // none: it is about the outbox
+	Direct      bool         `json:"direct,omitempty"`
+	Epoch       string       `json:"epoch"`
+	Offset      uint64       `json:"offset"`
+	Unread      uint64       `json:"unread"`       // of this room, or the outbox
+	UnreadTotal uint64       `json:"unread_total"` // of all
+
+	From      string `json:"from,omitempty"`
+	Preview   string `json:"preview,omitempty"`
+	Mention   bool   `json:"mention,omitempty"`
+	Class     string `json:"class,omitempty"`      // normal, critical or presence
+	ClientID  string `json:"client_id,omitempty"`  // of an entry of the outbox, …
+	ExpiresAt int64  `json:"expires_at,omitempty"` // … and its end, Unix ms
+
+	Reason string `json:"reason,omitempty"` // of a cancel: read, deleted or gone
+}
+
+// PushDevice is a device as a push service reaches it.
+type PushDevice struct {
+	Device   string `json:"device"`
+	Provider string `json:"provider"`
+	Token    string `json:"token"`
+}
