@@ -48,7 +48,8 @@ func (w *world) crowd(from, to int) (all []*client) {
 // pages reads all names, so many at a time.
 func (c *client) pages(limit int) (names []string) {
 	for after, more := "", true; more; after = names[len(names)-1] {
-		page := c.asks(fmt.Sprintf(`"room.window":{"room":"hall:1","after":%q,"limit":%d}`, after, limit)).GetRoomWindow()
+		window := fmt.Sprintf(`"room.window":{"room":"hall:1","after":%q,"limit":%d}`, after, limit)
+		page := c.asks(window).GetRoomWindow()
 		for _, o := range page.Occupants {
 			names = append(names, o.User)
 		}
@@ -106,7 +107,8 @@ func TestHiddenInEveryMode(t *testing.T) {
 	for mode, size := range map[string]int{"full": 0, "merged": 3, "counted": 9} {
 		t.Run(mode, func(t *testing.T) {
 			inHall(t, narrow, func(t *testing.T, w *world) {
-				ann, bob, foe, ghost, shy := user(w, "ann"), user(w, "bob"), user(w, "foe"), user(w, "ghost"), user(w, "shy")
+				ann, bob, foe := user(w, "ann"), user(w, "bob"), user(w, "foe")
+				ghost, shy := user(w, "ghost"), user(w, "shy")
 				foe.asks(`"block":{"add":["ann"]}`)
 				ghost.asks(`"status":{"state":"invisible"}`)
 				shy.asks(`"audience":{"state":{"rule":"only","users":["bob"]},"typing":{"rule":"nobody"}}`)
