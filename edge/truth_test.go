@@ -13,6 +13,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/clients/wire"
+	"muster/edge"
 )
 
 // act is what the application does to a user.
@@ -210,13 +211,13 @@ func TestHidingIsAGoodbye(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			really := observed(t, before, func(a, other *client) {
+		withHubs(t, name, func(t *testing.T, hubs func(*edge.Config)) {
+			really := observed(t, hubs, before, func(a, other *client) {
 				other.raw(`{"bye":{}}`)
 				synctest.Wait()
 				a.raw(`{"bye":{}}`)
 			})
-			hidden := observed(t, before, func(a, other *client) {
+			hidden := observed(t, hubs, before, func(a, other *client) {
 				other.raw(`{"bye":{}}`)
 				synctest.Wait()
 				a.raw(`{"id":77,"status":{"state":"invisible"}}`)
@@ -236,7 +237,7 @@ func TestHidingIsAGoodbye(t *testing.T) {
 
 // observed is all that others are told of a user who goes: a watcher, one who is in a room with it, and the
 // application.
-func observed(t *testing.T, before, end func(a, other *client)) string {
+func observed(t *testing.T, hubs func(*edge.Config), before, end func(a, other *client)) string {
 	var all strings.Builder
 	inBubble(t, func(t *testing.T, w *world) {
 		enter := func(c *client) {
@@ -281,7 +282,7 @@ func observed(t *testing.T, before, end func(a, other *client)) string {
 			t.Fatal(err)
 		}
 		fmt.Fprint(&all, told["b"], told["c"], d.GetViews().Rows)
-	})
+	}, hubs)
 	return sinceMs.ReplaceAllString(all.String(), "$1")
 }
 
