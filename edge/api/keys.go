@@ -106,10 +106,3 @@ func askedApp(r *http.Request) (app string, _ *Error) {
 	}
 	return app, nil
 }
-
-// emptyApp reports that a request was meant to name its app, and neither it nor its key does.
-func emptyApp(r *http.Request) bool {
-	names := append(r.URL.Query()["app"], r.Header.Values("X-Muster-App")...)
-	bound, _ := r.Context().Value(boundKey{}).(bool)
-	return !bound && len(names) > 0 && cmp.Or(names...) == ""
-}

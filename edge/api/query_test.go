@@ -74,21 +74,16 @@ func TestActsKnowTheirQuery(t *testing.T) {
 	}
 }
 
-// An unset variable of a shell does not stand for the app "default" where something is changed.
+// An empty name is none, as it was for the first release: a backend with one app may send its unset setting.
 func TestEmptyApp(t *testing.T) {
-	core := newFake(t)
-	a := newAPI(t, core)
 	byHeader := newRequest("DELETE", "/v1/users/xena", "")
 	byHeader.Header.Set("X-Muster-App", "")
 	for _, r := range []*http.Request{
 		newRequest("DELETE", "/v1/users/xena?app=", ""), newRequest("DELETE", "/v1/users/xena?app", ""), byHeader,
 	} {
-		wantError(t, do(a, r), http.StatusBadRequest, wire.CodeBadRequest)
-	}
-	if len(core.sent) > 0 {
-		t.Errorf("sent %v", core.sent)
-	}
-	if w := do(a, newRequest("GET", "/v1/users/xena?app=", "")); w.Code != http.StatusOK {
-		t.Errorf("a read: %d %s", w.Code, w.Body)
+		core := newFake(t)
+		if w := do(newAPI(t, core), r); w.Code != http.StatusOK || core.sent[0].GetAct().GetApp() != defaultApp {
+			t.Errorf("%s: %d %s, sent %v", r.URL, w.Code, w.Body, core.sent)
+		}
 	}
 }

@@ -18,7 +18,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
-	"github.com/danielgtaylor/huma/v2/adapters/humago"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"muster/clients/wire"
@@ -257,10 +256,6 @@ func (a *API) strictQuery(ctx huma.Context, next func(huma.Context)) {
 			_ = huma.WriteErr(a.huma, ctx, http.StatusBadRequest, fmt.Sprintf("query: %.64q %s", name, why))
 			return
 		}
-	}
-	if r, _ := humago.Unwrap(ctx); slices.Contains(known, "app") && emptyApp(r) {
-		_ = huma.WriteErr(a.huma, ctx, http.StatusBadRequest, `app: is empty; name one, or leave it out for "default"`)
-		return
 	}
 	if ctx.Operation().RequestBody == nil {
 		var stray map[string]json.RawMessage
