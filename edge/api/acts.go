@@ -96,7 +96,7 @@ func (a *API) acts() {
 // and "", too. The OpenAPI document, which is rendered before, lists their usual spellings.
 func (a *API) leaveWordsToTable() {
 	schemas := a.huma.OpenAPI().Components.Schemas
-	for _, body := range []any{statusRequestBody{}, claimRequestBody{}, notifyWhenRequestBody{}} {
+	for _, body := range []any{statusRequestBody{}, claimRequestBody{}, notifyWhenRequestBody{}, publishRequestBody{}} {
 		for _, field := range schemas.Schema(reflect.TypeOf(body), false, "").Properties {
 			field.Enum = nil
 		}

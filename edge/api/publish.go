@@ -22,15 +22,17 @@ const (
 )
 
 type publishRequest struct {
-	Body struct {
-		Users       []Item[string] `json:"users" minItems:"1" maxItems:"1000" doc:"Into whose outboxes" nullable:"false"`
-		ClientID    string         `json:"client_id" doc:"A UUIDv7 or ULID. The same id again within 24 h is the same entry, for each user by itself" example:"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55"`
-		Body        Document       `json:"body" doc:"A JSON value of at most 16 KiB, nested at most 26 deep"`
-		Class       string         `json:"class,omitempty" enum:"critical,normal,presence" default:"normal"`
-		TTLMs       uint64         `json:"ttl_ms,omitempty" maximum:"2592000000" doc:"From 10,000; 0: the server's, 7 days"`
-		CollapseKey string         `json:"collapse_key,omitempty" maxLength:"64" doc:"Replaces an older entry with the same key that no device has acked"`
-		AckMode     string         `json:"ack_mode,omitempty" enum:"each_device,any_device" default:"each_device" doc:"any_device: the first ack is enough"`
-	}
+	Body publishRequestBody
+}
+
+type publishRequestBody struct {
+	Users       []Item[string] `json:"users" minItems:"1" maxItems:"1000" doc:"Into whose outboxes" nullable:"false"`
+	ClientID    string         `json:"client_id" doc:"A UUIDv7 or ULID. The same id again within 24 h is the same entry, for each user by itself" example:"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55"`
+	Body        Document       `json:"body" doc:"A JSON value of at most 16 KiB, nested at most 26 deep"`
+	Class       string         `json:"class,omitempty" enum:"critical,normal,presence" default:"normal"`
+	TTLMs       uint64         `json:"ttl_ms,omitempty" maximum:"2592000000" doc:"From 10,000; 0: the server's, 7 days"`
+	CollapseKey string         `json:"collapse_key,omitempty" maxLength:"64" doc:"Replaces an older entry with the same key that no device has acked"`
+	AckMode     string         `json:"ack_mode,omitempty" enum:"each_device,any_device" default:"each_device" doc:"any_device: the first ack is enough"`
 }
 
 // Published is what became of an entry for one user.

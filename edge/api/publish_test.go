@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -67,4 +69,23 @@ func TestPublishBusy(t *testing.T) {
 			t.Fatalf("%v, %d tries", took, len(core.sent))
 		}
 	})
+}
+
+// An empty word is none, as over the socket: a Go backend sends one for a field that it has not set.
+func TestPublishEmptyWords(t *testing.T) {
+	const entry = `{"users":["ann"],"client_id":"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55","body":1`
+	core := newFake(t)
+	a := newAPI(t, core)
+	for words, want := range map[string]int{
+		``: 200, `,"class":""`: 200, `,"ack_mode":""`: 200, `,"class":"first"`: 400, `,"ack_mode":"all"`: 400,
+	} {
+		if w := do(a, newRequest("POST", "/v1/publish", entry+words+"}")); w.Code != want {
+			t.Errorf("%s: %d %s", words, w.Code, w.Body)
+		}
+	}
+	for _, up := range core.sent {
+		if got, want := up.GetAct().GetPublish(), core.sent[0].GetAct().GetPublish(); !proto.Equal(got, want) {
+			t.Errorf("%v, and %v", got, want)
+		}
+	}
 }
