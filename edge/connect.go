@@ -141,8 +141,6 @@ func (e *Edge) checkConnect(c *wire.Command, claims *auth.Claims) *request.Fault
 	switch {
 	case len(m.Rooms) > wire.MaxRooms:
 		return request.Over("connect.rooms: more than 100")
-	case len(m.Watch) > e.cfg.MaxWatches && len(visibleSet(m.Watch)) > e.cfg.MaxWatches:
-		return request.Over("connect.watch: more than %d users in one session", e.cfg.MaxWatches)
 	case claims.Guest != 0 && !e.cfg.AnyUser():
 		return request.NotUpgraded("token: guest_ms")
 	case m.Conversations && !claims.Allows("conversations", false):

@@ -127,7 +127,7 @@ func (h *hub) mayWatch(s *socket, w *wire.Watch) *request.Fault {
 	if w.Replace {
 		had = 0
 	}
-	if had+len(w.Add) > h.edge.cfg.MaxWatches {
+	if len(w.Add) > 0 && had+len(w.Add) > h.edge.cfg.MaxWatches {
 		return request.Over("watch: more than %d users in one session", h.edge.cfg.MaxWatches)
 	}
 	return nil

@@ -20,13 +20,25 @@ func numbered(prefix string, n int) string {
 
 func hundredWatches(c *edge.Config) { c.MaxWatches, c.Hubs = 100, 16 }
 
+// Connect has a bound of its own, as it had in the first release. Its clients name all whom they watch there, and a
+// refusal would lock them out.
 func TestWatchLimitAtConnect(t *testing.T) {
-	for n, want := range map[int]wire.Code{100: 0, 101: wire.CodeLimitExceeded} {
+	for n, want := range map[int]wire.Code{wire.MaxWatch: 0, wire.MaxWatch + 1: wire.CodeLimitExceeded} {
 		inBubble(t, func(t *testing.T, w *world) {
 			c := w.dial()
 			c.raw(`{"id":1,"connect":{"token":"a","device_id":"d","watch":` + numbered("u", n) + `}}`)
 			if e := c.reply(1).GetError(); e.GetCode() != uint32(want) {
-				t.Errorf("%d users: %v", n, e)
+				t.Fatalf("%d users: %v", n, e)
+			}
+			if want != 0 {
+				return
+			}
+			c.raw(`{"id":2,"watch":{"remove":["u0"]}}` + "\n" + `{"id":3,"watch":{"add":["more"]}}`)
+			if e := c.reply(2).GetError(); e != nil {
+				t.Errorf("one less: %v", e)
+			}
+			if e := c.reply(3).GetError(); e.GetCode() != uint32(wire.CodeLimitExceeded) {
+				t.Errorf("one more: %v", e)
 			}
 		}, hundredWatches)
 	}
