@@ -37,7 +37,7 @@ type Config struct {
 	Node string // the node's name, told to clients
 	Auth Authenticator
 
-	Origins  []string    // that browsers may come from beside the own host, as ParseOrigin reads them
+	Origins  []string    // that browsers may come from beside the own host, as ParseOrigins reads them
 	Loopback bool        // they may come from any page on their own machine, too
 	AnyUser  func() bool // all nodes take users whose ids are no wire.ValidID, and JSON nested deeper than request.ShallowDepth [they do]
 
@@ -74,14 +74,6 @@ func (c *Config) fill() error {
 	if c.Hubs < 1 || c.Hubs > maxHubs || bits.OnesCount(uint(c.Hubs)) != 1 {
 		return fmt.Errorf("edge: Hubs is %d, want a power of two up to %d", c.Hubs, maxHubs)
 	}
-	patterns := make([]string, len(c.Origins))
-	for i, text := range c.Origins {
-		var err error
-		if patterns[i], err = ParseOrigin(text); err != nil {
-			return fmt.Errorf("edge: origin %q: %w", text, err)
-		}
-	}
-	c.Origins = patterns
 	if c.Processors == nil {
 		c.Processors = func() int { return runtime.GOMAXPROCS(0) }
 	}
@@ -94,6 +86,14 @@ func (c *Config) fill() error {
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
+	patterns, skipped, err := ParseOrigins(c.Origins)
+	if err != nil {
+		return fmt.Errorf("edge: %w", err)
+	}
+	for _, why := range skipped {
+		c.Log.Error("an origin is refused", "error", why)
+	}
+	c.Origins = patterns
 	orElse(&c.SendBuffer, 32<<10)
 	orElse(&c.PingInterval, 20*time.Second)
 	orElse(&c.PongTimeout, 10*time.Second)

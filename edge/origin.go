@@ -2,6 +2,7 @@ package edge
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/netip"
@@ -26,11 +27,29 @@ var (
 )
 
 // Slips of the hand. Apps have schemes of their own, so only what is nearly http or https is one; and ? stands for a
-// character, but not in the last word of a host.
+// character, but not behind the whole last word of a host.
 var (
 	nearHTTP = regexp.MustCompile(`^([htps]{3,}|\w?https?\w?|(\wttp|h\wtp|ht\wp|htt\w)s?)$`)
-	hasQuery = regexp.MustCompile(`(\.[a-z]+|^localhost)\?[^.]*$|[.:]\d+\?[a-z][^.]*$`)
+	hasQuery = regexp.MustCompile(`(\.[a-z]{3,}|^localhost)\?([a-z][^.]*)?$|[.:]\d+\?[a-z][^.]*$`)
 )
+
+// ofPage is the address of a page, as it is copied from a browser: its origin, then a path, a query or a fragment.
+var ofPage = regexp.MustCompile(`^(https?://[^/?#*]+)([/#]|\?\w+=)`)
+
+// ParseOrigins reads a list of origins. Those that can never match are left out, and an error if there are no others.
+func ParseOrigins(texts []string) (patterns []string, skipped []error, err error) {
+	for _, text := range texts {
+		if pattern, err := ParseOrigin(text); err != nil {
+			skipped = append(skipped, fmt.Errorf("origin: %q can never match a page: %w", text, err))
+		} else {
+			patterns = append(patterns, pattern)
+		}
+	}
+	if patterns == nil {
+		return nil, nil, errors.Join(skipped...)
+	}
+	return patterns, skipped, nil
+}
 
 // ParseOrigin reads a setting: an origin such as https://app.example, or a host; * and the rest of path.Match allowed
 // within a name. It returns the pattern that matches what browsers send, which is lower case, in ASCII and without
@@ -39,6 +58,9 @@ func ParseOrigin(text string) (string, error) {
 	text = strings.ToLower(strings.TrimSpace(text))
 	if text == opaque || strings.HasPrefix(text, "file:") {
 		return opaque, nil
+	}
+	if page := ofPage.FindStringSubmatch(text); page != nil {
+		text = page[1]
 	}
 	scheme, host, found := strings.Cut(text, "://")
 	if !found {

@@ -32,23 +32,33 @@ func TestOrigins(t *testing.T) {
 		"app.example:8080":         "http://app.example:8080 -http://app.example",
 		"*.app.example": "https://a.app.example https://a.b.app.example -https://app.example " +
 			"-https://evil.test/.app.example",
-		"https://*.app.example:443":  "https://a.app.example",
-		"https://shop-[0-9].example": "https://shop-7.example -https://shop-x.example",
-		"localhost:*":                "http://localhost:3000 -http://evil.test:3000",
-		"http://[::1]:3000":          "http://[::1]:3000 -http://:3000",
-		"[0:0::1]:3000":              "http://[::1]:3000",
-		"::1":                        "http://[::1]",
-		"https://Bücher.example":     "https://xn--bcher-kva.example",
-		"file://":                    "file:// null -https://app.example",
-		"file:///":                   "file:// null",
-		"null":                       "file:// null",
-		"*":                          "https://app.example:8443 null file://",
-		"https://*":                  "https://app.example -http://app.example -null",
-		"capacitor://localhost":      "capacitor://localhost -http://localhost",
-		"chrome-extension://abcde":   "chrome-extension://abcde",
-		"http*://shop-?.example":     "https://shop-7.example http://shop-7.example",
-		"http://10.0.0.?:300?":       "http://10.0.0.7:3001",
-		"app://.":                    "app://.",
+		"https://*.app.example:443":    "https://a.app.example",
+		"https://shop-[0-9].example":   "https://shop-7.example -https://shop-x.example",
+		"localhost:*":                  "http://localhost:3000 -http://evil.test:3000",
+		"http://[::1]:3000":            "http://[::1]:3000 -http://:3000",
+		"[0:0::1]:3000":                "http://[::1]:3000",
+		"::1":                          "http://[::1]",
+		"https://Bücher.example":       "https://xn--bcher-kva.example",
+		"file://":                      "file:// null -https://app.example",
+		"file:///":                     "file:// null",
+		"null":                         "file:// null",
+		"*":                            "https://app.example:8443 null file://",
+		"https://*":                    "https://app.example -http://app.example -null",
+		"capacitor://localhost":        "capacitor://localhost -http://localhost",
+		"chrome-extension://abcde":     "chrome-extension://abcde",
+		"http*://shop-?.example":       "https://shop-7.example http://shop-7.example",
+		"http://10.0.0.?:300?":         "http://10.0.0.7:3001",
+		"https://app.example/chat?x=1": "https://app.example -https://x.app.example",
+		"https://app.example?x=1":      "https://app.example",
+		"http://localhost:3000/#/":     "http://localhost:3000",
+		"https://app.co?":              "https://app.com -https://app.co",
+		"localhost?3000":               "http://localhost:3000",
+		`app\.example`:                 "https://app.example",
+		`\[::1\]:3000`:                 "http://[::1]:3000",
+		"https://[^x]pp.example":       "https://app.example -https://xpp.example",
+		"my_app.example":               "https://my_app.example",
+		"*://*:3000":                   "http://app.example:3000",
+		"app://.":                      "app://.",
 	} {
 		e, err := edge.New(edge.Config{Auth: tokens{}, Origins: []string{text}})
 		if err != nil {
@@ -64,17 +74,41 @@ func TestOrigins(t *testing.T) {
 		_ = e.Close()
 	}
 	for _, text := range []string{
-		"", "https://", "https://app.example/chat", "https://me@app.example", "https://app.example:port",
+		"", "https://", "https://*/app.example", "10.0.0.0/8", "https://me@app.example", "https://app.example:port",
 		"https://app.example:70000", "https:/app.example", "https:app.example", ".app.example", "https://[app",
-		"https://app example", "/", "https://app.example#x", `^https://app\.example$`, `app\.example$`,
+		"https://app example", "/", `^https://app\.example$`, `app\.example$`,
 		"https://[a-z]+.example", "https://app..example", "$ORIGIN", "origin:https://app.example",
 		"“https://app.example”", "`https://app.example`",
 		"htps://x.example", "httpss://x.example", "htttp://x.example", "httos://x.example",
-		"https://x.example?x", "https://x.example?", "http://localhost?x", "http://localhost:3000?x",
+		"https://x.example?x", "https://x.example?", "http://localhost?x", "http://localhost:3000?x", "*.example?x=1",
 	} {
 		if p, err := edge.ParseOrigin(text); err == nil {
 			t.Errorf("%q is taken for %q", text, p)
 		}
+	}
+}
+
+// The first release started with a list in which some could never match, and let the others in. So it stays, and the
+// log names them.
+func TestOriginsThatMatchAreKept(t *testing.T) {
+	var log bytes.Buffer
+	cfg := edge.Config{Auth: tokens{}, Log: slog.New(slog.NewTextHandler(&log, nil))}
+	cfg.Origins = []string{"htps://b.example", "https://app.example", "$MORE"}
+	e, err := edge.New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.Close()
+	if n := strings.Count(log.String(), "can never match"); n != 2 || !strings.Contains(log.String(), "htps://b.") {
+		t.Errorf("the log: %s", &log)
+	}
+	if handshake(e, "https://app.example") == http.StatusForbidden ||
+		handshake(e, "https://b.example") != http.StatusForbidden {
+		t.Error("the wrong page is let in")
+	}
+	cfg.Origins = []string{"htps://b.example", "$MORE"}
+	if _, err := edge.New(cfg); err == nil {
+		t.Error("it starts with none that can match")
 	}
 }
 

@@ -89,10 +89,8 @@ func (c *Config) checkValues() error {
 	if _, err := listen.ParseProxies(c.TrustedProxy); err != nil {
 		return fmt.Errorf("trusted-proxy: %w", err)
 	}
-	for _, text := range c.Origin {
-		if _, err := edge.ParseOrigin(text); err != nil {
-			return fmt.Errorf("origin: %q can never match a page: %w", text, err)
-		}
+	if _, _, err := edge.ParseOrigins(c.Origin); err != nil {
+		return err
 	}
 	if err := config.Check(c); err != nil {
 		return err

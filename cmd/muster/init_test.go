@@ -59,7 +59,7 @@ func TestInitOverwritesNothing(t *testing.T) {
 	refused("tls.key exists already", dir)
 	refused("not a directory", mine)
 	refused("write presence.example", filepath.Join(dir, "a"), "--host", "https://presence.example")
-	refused("can never match a page", filepath.Join(dir, "a"), "--origin", "https://app.example/chat")
+	refused("can never match a page", filepath.Join(dir, "a"), "--origin", "htps://app.example")
 	refused("at most 1 arg", "a", "b")
 	left, err := fs.Glob(os.DirFS(dir), "*")
 	if text, _ := os.ReadFile(mine); err != nil || len(left) != 1 || string(text) != "mine" {
