@@ -34,7 +34,8 @@ the first core; the generator is pinned to the last.
   across   changes through edge and core processes, beside one process          (P5)
   cluster  what follows the number of core nodes and what does not, with slopes
   peer     watch, connect, idle and churn beside Centrifugo, by turns; ` + "`make peer`" + ` builds it
-  room     rooms that last beside channels of Centrifugo with history, by turns`,
+  room     rooms that last beside channels of Centrifugo with history, by turns
+  crowd    a room of 10,000 occupants over two edges, beside a program that only writes`,
 		Args:      cobra.MatchAll(cobra.ExactArgs(1), cobra.OnlyValidArgs),
 		ValidArgs: bench.Scenarios,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -6,7 +6,10 @@ import (
 )
 
 // Scenarios in the order in which they are documented.
-var Scenarios = []string{"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster", "peer", "room"}
+var Scenarios = []string{
+	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
+	"peer", "room", "crowd",
+}
 
 // Options of one call.
 type Options struct {

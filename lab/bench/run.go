@@ -38,6 +38,7 @@ func Run(ctx context.Context, opt Options) error {
 		"churn": onOneServer((*runner).churn), "slow": onOneServer((*runner).slow), "growth": (*runner).growth,
 		"send": onOneServer((*runner).send), "offline": (*runner).offline, "groups": (*runner).groups,
 		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
+		"crowd": (*runner).crowd,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {
