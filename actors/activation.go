@@ -96,7 +96,8 @@ type effects struct {
 	client   string           // id of what was published: audited before the reply
 	outcome  *link.Up         // of a transfer
 	said     []*link.RoomSaid // goes before the reply
-	narrowed bool             // somebody may not be admitted to the room any more
+	narrowed bool             // anybody may not be admitted to the room any more, …
+	lowered  []string         // … or just these
 }
 
 // crash is what an activation panics with.

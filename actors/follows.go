@@ -131,18 +131,21 @@ func (s *shardActor) checkPlaces(e core.Edge, k core.Key, places []room.Enter, n
 }
 
 // expel has all edges end the places of those whom a room does not admit any more.
-func (s *shardActor) expel(k core.Key) {
-	here, now := s.rooms[k], s.now()
-	if here == nil {
+func (s *shardActor) expel(k core.Key, e *effects) {
+	if !e.narrowed && e.lowered == nil || s.rooms[k] == nil {
 		return
 	}
-	out := slices.DeleteFunc(here.room.Users(), func(user string) bool { return s.admits(k, user, now) })
+	users, now := e.lowered, s.now()
+	if e.narrowed { // which reads a row for each who is there
+		users = s.rooms[k].room.Users()
+	}
+	out := slices.DeleteFunc(users, func(user string) bool { return s.admits(k, user, now) })
 	if len(out) == 0 {
 		return
 	}
 	m := &link.Admission{App: k.App, Room: k.User, Expelled: out}
-	for _, e := range s.node.edges() {
-		s.out.send(e, &link.Down{Body: &link.Down_Admission{Admission: m}})
+	for _, edge := range s.node.edges() {
+		s.out.send(edge, &link.Down{Body: &link.Down_Admission{Admission: m}})
 	}
 }
 

@@ -62,9 +62,7 @@ func (s *shardActor) sendEffects(a *activation, r *stepResult) {
 	for _, m := range e.said {
 		s.say(a.key, m)
 	}
-	if e.narrowed {
-		s.expel(a.key)
-	}
+	s.expel(a.key, e)
 	if r.reply != nil {
 		s.out.send(r.to, r.reply)
 	}

@@ -246,7 +246,7 @@ func (s *shardActor) endWaiting(now time.Time) {
 
 // ownEffects is what a step did besides; nil if nothing.
 func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *effects {
-	e := &effects{narrowed: out.Narrowed}
+	e := &effects{narrowed: out.Narrowed, lowered: out.Lowered}
 	if out.Alone != nil { // first: it may say more than the others are told
 		user := cmp.Or(m.in.User, m.in.From)
 		if a.own.kind == chat.ListKind {
@@ -273,7 +273,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 	if t := m.up.GetTransfer(); t != nil && !out.Again {
 		e.outcome = outcome(t, link.Code(out.Reply.Code))
 	}
-	if len(e.said) == 0 && e.outcome == nil && !e.narrowed {
+	if len(e.said) == 0 && e.outcome == nil && !e.narrowed && e.lowered == nil {
 		return nil
 	}
 	return e

@@ -71,8 +71,9 @@ type Output struct {
 	Due    int64 // Unix ms: give the actor Input.Due then; 0: it needs none, or has one
 	NotDue int64 // an earlier Due that does not count any more
 
-	Withheld bool // not all may see Said: they have to read the log instead
-	Narrowed bool // somebody who is there may not be admitted any more
+	Withheld bool     // not all may see Said: they have to read the log instead
+	Narrowed bool     // anybody who is there may not be admitted any more, …
+	Lowered  []string // … or just these
 
 	Wait  bool // nothing more was done: give the input again when the actor has been told something
 	Again bool // of what was told a part is done: it has to be told again

@@ -56,7 +56,9 @@ func (s *step) become(users []string, as Role, banned int64) (changes []*wire.Me
 		s.count(user, m, was)
 		s.remark(user, m)
 		s.put(memberRow(user), m)
-		s.out.Narrowed = s.out.Narrowed || as < was || banned != 0
+		if as < was || banned != 0 {
+			s.out.Lowered = append(s.out.Lowered, user)
+		}
 		if was == NoRole || as == NoRole {
 			s.tellList(user, m)
 			s.retell(user, m)

@@ -19,7 +19,7 @@
 //	run.go, options.go, report.go                       a call, its scenarios, its results beside the goals
 //	engine.go, frame.go                                 the sockets of the generator
 //	fleet.go, ring.go, board.go, inbox.go               sessions, who watches whom, what each saw last
-//	server.go, proc.go, processes.go, trio.go           what is measured: one server, many, three nodes in this process
+//	server.go, proc.go, processes.go, trio.go           what is measured: one server, many, three in this process
 //	idle.go, connect.go, watch.go, churn.go, slow.go    scenarios: what clients cost
 //	send.go, offline.go, groups.go, across.go, soak.go  scenarios: disks, many processes, a long run
 //	crowd.go                                            a room of 10,000 occupants
