@@ -67,6 +67,14 @@ var rules = map[string]rule{
 		module:     []string{"actors/link"},
 		thirdParty: []string{"github.com/standard-webhooks/standard-webhooks", "github.com/prometheus/client_golang"},
 	},
+	"edge/webpush": {
+		module: []string{"actors/link", "clients/wire", "edge/hooks"},
+		thirdParty: []string{
+			"github.com/ergochat/webpush-go", "github.com/golang-jwt/jwt", "github.com/prometheus/client_golang",
+			"golang.org/x/sync", "golang.org/x/time/rate",
+		},
+	},
+	"edge/webpush/pushtest": {},
 	"edge/request": {
 		module:     []string{"actors/link", "actors/presence", "clients/wire", "edge/publish"},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
@@ -105,7 +113,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"lab": {
-		module:     []string{"lab", "node", "actors", "cluster", "persistence", "clients", "edge/auth"},
+		module:     []string{"lab", "node", "actors", "cluster", "persistence", "clients", "edge/auth", "edge/webpush/pushtest"},
 		thirdParty: []string{""},
 	},
 	"cmd/muster": {

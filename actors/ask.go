@@ -70,6 +70,9 @@ func (s *shardActor) ask(e presence.Edge, a *link.Ask, now time.Time) {
 	case *link.Ask_Events:
 		s.askEvents(e, a.GetCall(), w.Events, now)
 		return
+	case *link.Ask_Vapid:
+		s.askVAPID(e, answer, w.Vapid, now)
+		return
 	case *link.Ask_Letters:
 		s.askDeadLetters(e, a.GetCall(), w.Letters)
 		return

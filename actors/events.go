@@ -66,9 +66,8 @@ func (n *Node) eventsAfter(shard uint32, after uint64, limit int) (events []*lin
 	return events, first, fault
 }
 
-// readEvents reads events or dead letters.
-func (n *Node) readEvents(shard uint32, span row.Range, limit int) (events []*link.Event, err error) {
-	size := 0
+// storedEvents reads events or dead letters as they are stored.
+func (n *Node) storedEvents(shard uint32, span row.Range, limit int) (events []*link.Event, err error) {
 	fault := n.store.Scan(shard, span.From, span.To, func(key, v []byte) bool {
 		seq, wrong := row.ParseSeq(key)
 		e, bad := row.DecodeEvent(v)
@@ -79,13 +78,20 @@ func (n *Node) readEvents(shard uint32, span row.Range, limit int) (events []*li
 			Json: e.Event.JSON, Generation: e.Generation})
 		return len(events) < limit
 	})
+	return events, cmp.Or(err, fault)
+}
+
+// readEvents reads them as the application is told them.
+func (n *Node) readEvents(shard uint32, span row.Range, limit int) ([]*link.Event, error) {
+	size := 0
+	events, err := n.storedEvents(shard, span, limit)
 	for i, e := range events {
 		err = cmp.Or(err, n.withEntry(shard, e))
 		if size += len(e.Json); size >= eventBytes {
-			return events[:i+1], cmp.Or(err, fault)
+			return events[:i+1], err
 		}
 	}
-	return events, cmp.Or(err, fault)
+	return events, err
 }
 
 // eventBytes of data end a page.
@@ -102,11 +108,13 @@ func fullPage(events []*link.Event, limit int) bool {
 
 // HookCursor returns the seq of the last event of a shard that the webhook is done with;
 // 0: of none.
-func (n *Node) HookCursor(shard uint32) (uint64, error) {
+func (n *Node) HookCursor(shard uint32) (uint64, error) { return n.cursor(shard, row.CursorKey()) }
+
+func (n *Node) cursor(shard uint32, key []byte) (uint64, error) {
 	if shard >= link.Shards || n.terms[shard].Load() == 0 {
 		return 0, ErrNotLeader
 	}
-	v, ok, err := n.store.Get(shard, row.CursorKey())
+	v, ok, err := n.store.Get(shard, key)
 	if err != nil || !ok {
 		return 0, err
 	}
@@ -116,15 +124,19 @@ func (n *Node) HookCursor(shard uint32) (uint64, error) {
 // SetHookCursor moves the cursor to seq and keeps the events that were refused for good
 // as dead letters. It is durable when it returns; it waits for that.
 func (n *Node) SetHookCursor(shard uint32, seq uint64, dead []*link.Event) error {
-	if shard >= link.Shards || n.stop == nil {
-		return ErrNotLeader
-	}
 	var writes []Write
 	for _, e := range dead {
 		writes = append(writes, Write{Key: row.DeadLetterKey(e.GetSeq()), Value: row.EncodeEvent(withoutEntry(e))})
 	}
 	// The cursor is last: many dead letters may be several proposals.
-	writes = append(writes, Write{Key: row.CursorKey(), Value: row.EncodeCursor(seq)})
+	return n.write(shard, append(writes, Write{Key: row.CursorKey(), Value: row.EncodeCursor(seq)}))
+}
+
+// write returns when rows of a shard are durable.
+func (n *Node) write(shard uint32, writes []Write) error {
+	if shard >= link.Shards || n.stop == nil {
+		return ErrNotLeader
+	}
 	result := make(chan error, 1)
 	done := func(err error) { result <- err }
 	n.post(shard, &request{done: done, do: func(s *shardActor, now time.Time) {

@@ -156,7 +156,11 @@ func (h *hub) input(s *socket, at int64) {
 
 // caller is the client of a socket.
 func (s *socket) caller() request.Caller {
-	return request.Caller{App: s.user.key.App, User: s.user.key.User, Device: s.session.device, AnyUser: s.edge.cfg.AnyUser, Watches: s.edge.cfg.MaxWatches}
+	cfg := &s.edge.cfg
+	return request.Caller{
+		App: s.user.key.App, User: s.user.key.User, Device: s.session.device,
+		AnyUser: cfg.AnyUser, Watches: cfg.MaxWatches, Subscription: cfg.Subscription,
+	}
 }
 
 // answers are the commands that are answered here, by their names in request.Table. All others are a question to the user's core.

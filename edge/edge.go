@@ -44,6 +44,8 @@ type Config struct {
 	ClientRooms bool // tokens without caps may make rooms that last, and write there
 	Check       Check
 
+	Subscription func(token string) error // what is wrong with that of a browser; nil: there is no Web Push
+
 	Hubs       int  // a power of two up to 16 [GOMAXPROCS rounded down]
 	SendBuffer int  // SO_SNDBUF in bytes [32 KiB]
 	NoPoller   bool // read each socket in a goroutine of its own

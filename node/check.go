@@ -98,6 +98,9 @@ func (c *Config) checkValues() error {
 	if err := c.checkCache(); err != nil {
 		return err
 	}
+	if err := c.checkWebPush(); err != nil {
+		return err
+	}
 	if err := c.checkHooks(); err != nil {
 		return err
 	}

@@ -72,6 +72,11 @@ type Config struct {
 	CheckRooms       []string      `name:"check-rooms" default:"*" help:"kinds of rooms for check-hook, or *; KIND:allow stores messages while it fails"`
 	CheckTimeout     time.Duration `name:"check-timeout" default:"1s" min:"100ms" max:"5s" help:"time for the answer of check-hook"`
 
+	WebPushSubject string        `name:"webpush-subject" default:"" help:"switches Web Push and push on: your contact for push services, mailto:… or https://…"`
+	WebPushHosts   []string      `name:"webpush-hosts" default:"" help:"push services beside those of Google, Mozilla, Apple and Microsoft; only these may have private addresses"`
+	WebPushCA      string        `name:"webpush-ca" default:"" help:"PEM file with the certificates that are trusted for webpush-hosts, in place of the system's"`
+	WebPushTTL     time.Duration `name:"webpush-ttl" default:"24h" min:"0s" max:"672h" help:"how long a push waits for a browser, up to 672h; 0s: now or never"`
+
 	DrainWindow time.Duration `name:"drain-window" default:"20s" min:"0s" max:"10m" help:"time over which clients are sent away on SIGTERM, 5s to 10m"`
 
 	Ping      time.Duration `name:"ping" default:"20s" min:"100ms" max:"4m" help:"longest time between pings; each is up to 20 % earlier"`

@@ -58,6 +58,9 @@ func (c *Config) TryOut(given func(setting string) bool) (set []string) {
 	if !given("client-rooms") {
 		c.ClientRooms, set = true, append(set, "client-rooms")
 	}
+	if !given("webpush-subject") && (c.Push || !given("push")) {
+		c.WebPushSubject, set = devSubject, append(set, "webpush-subject")
+	}
 	if !given("data") {
 		c.Data, set = "", append(set, "data")
 	}

@@ -56,13 +56,14 @@ func (n *Node) startWebhook(core *actors.Node) (err error) {
 	if err != nil {
 		return fmt.Errorf("webhook: %w", err)
 	}
+	n.feeds = append(n.feeds, n.webhook.Feed)
 	return nil
 }
 
-// news tells the webhook of new events.
+// news tells of new events.
 func (n *Node) news(shard uint32) {
-	if n.webhook != nil {
-		n.webhook.Notify(shard)
+	for _, f := range n.feeds {
+		f.Notify(shard)
 	}
 }
 
@@ -96,25 +97,24 @@ func (n *Node) replayHere(ctx context.Context, shard uint32, seq uint64) error {
 	return n.webhook.Replay(ctx, shard, seq)
 }
 
-// leading is who is told what this node leads: the core, and after it the webhook.
-func (n *Node) leading() cluster.Leading {
-	if n.webhook == nil {
-		return n.core
-	}
-	return leaders{n.core, n.webhook}
-}
+// leading is who is told what this node leads: the core, and after it those who read its events.
+func (n *Node) leading() cluster.Leading { return leaders{n.core, n.feeds} }
 
 type leaders struct {
 	*actors.Node
-	webhook *hooks.Dispatcher
+	feeds []*hooks.Feed
 }
 
 func (l leaders) Opened(shard uint32, term, generation uint64, at int64) {
 	l.Node.Opened(shard, term, generation, at)
-	l.webhook.Opened(shard, term, generation, at)
+	for _, f := range l.feeds {
+		f.Opened(shard, term, generation, at)
+	}
 }
 
 func (l leaders) Closed(shard uint32, term uint64) {
-	l.webhook.Closed(shard, term)
+	for _, f := range l.feeds {
+		f.Closed(shard, term)
+	}
 	l.Node.Closed(shard, term)
 }

@@ -53,6 +53,7 @@ func (n *Node) startHTTP(ctx context.Context) error {
 		Now:    n.clock.Now,
 		Caller: n.edge, Keys: apiKeys, Ready: n.notReady, AnyUser: n.anyUser, Version: n.cfg.Version, Log: n.log,
 		Gatherer: n.registry, Registerer: n.registry, Hooks: n.replayer(), Operators: n.OperatorCalls,
+		Subscription: n.cfg.subscriptionCheck(),
 	})
 	if err != nil {
 		return Fault(err)
@@ -60,6 +61,9 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	front := http.NewServeMux()
 	if n.cfg.edge() {
 		front.Handle(wire.Path, n.edge.Handler())
+	}
+	if n.cfg.WebPushSubject != "" {
+		front.Handle("GET /muster-sw.js", demo.Worker())
 	}
 	api.Health(front, n.notReady)
 	if n.cfg.Dev { // whoever asks gets a token

@@ -26,6 +26,7 @@ import (
 	"muster/edge/hooks"
 	"muster/edge/listen"
 	"muster/edge/request"
+	"muster/edge/webpush"
 	"muster/node/durable"
 	"muster/node/members"
 	"muster/persistence"
@@ -42,6 +43,8 @@ type Node struct {
 	pipe  *link.Pipe
 	stop  context.CancelFunc // ends what refreshes in the background
 
+	linked chan struct{} // closed when the edge is there, and may be asked
+
 	members *members.Node // nil: this node is alone
 
 	durable   *durable.Node // nil on an edge, as is core
@@ -53,6 +56,8 @@ type Node struct {
 
 	registry *prometheus.Registry
 	webhook  *hooks.Dispatcher // nil: none
+	webPush  *webpush.Sender   // nil: none
+	feeds    []*hooks.Feed     // of these two
 	checker  *hooks.Checker
 	audience *hooks.Audience // nil: contacts are kept here
 	calls    *api.API
@@ -85,7 +90,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	life, stop := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{
 		cfg: cfg, log: log, clock: cluster.NewClock(cfg.machineTime(), log), stop: stop, quotas: listen.NewQuotas(log),
-		failed: make(chan struct{}), registry: prometheus.NewRegistry(),
+		failed: make(chan struct{}), linked: make(chan struct{}), registry: prometheus.NewRegistry(),
 	}
 	if err := n.open(ctx, life); err != nil {
 		n.closing.Do(n.shut)
@@ -114,6 +119,7 @@ func (n *Node) open(start, ctx context.Context) error {
 	if err := n.serveMembers(start); err != nil {
 		return err
 	}
+	close(n.linked)
 	return n.startHTTP(ctx)
 }
 
@@ -232,6 +238,9 @@ func (n *Node) startCore() error {
 	if err := n.startWebhook(core); err != nil {
 		return err
 	}
+	if err := n.startWebPush(core); err != nil {
+		return err
+	}
 	if err := core.Start(); err != nil {
 		return Fault(err)
 	}
@@ -278,9 +287,9 @@ func (n *Node) edgeConfig() edge.Config {
 		Node: n.cfg.NodeName, Auth: n.verifier, Origins: n.cfg.Origin, Loopback: n.cfg.Dev, AnyUser: n.anyUser,
 		ClientRooms: n.cfg.ClientRooms, PingInterval: n.cfg.Ping, PongTimeout: n.cfg.Pong, IdleAfter: n.cfg.AwayAfter,
 		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge,
-		Processors: n.cfg.Processors,
-		Clock:      n.clock.Now,
-		Log:        n.log,
+		Processors: n.cfg.Processors, Subscription: n.cfg.subscriptionCheck(),
+		Clock: n.clock.Now,
+		Log:   n.log,
 	}
 }
 
@@ -389,6 +398,9 @@ func (n *Node) shut() {
 	}
 	if n.webhook != nil {
 		n.webhook.Close()
+	}
+	if n.webPush != nil {
+		n.webPush.Close()
 	}
 	n.flush()
 	if n.members != nil {

@@ -6707,6 +6707,7 @@ type Ask struct {
 	//	*Ask_Naming
 	//	*Ask_Consent
 	//	*Ask_Viewers
+	//	*Ask_Vapid
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6878,6 +6879,15 @@ func (x *Ask) GetViewers() string {
 	return ""
 }
 
+func (x *Ask) GetVapid() *Vapid {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Vapid); ok {
+			return x.Vapid
+		}
+	}
+	return nil
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -6930,6 +6940,10 @@ type Ask_Viewers struct {
 	Viewers string `protobuf:"bytes,21,opt,name=viewers,proto3,oneof"` // of this user's receipts
 }
 
+type Ask_Vapid struct {
+	Vapid *Vapid `protobuf:"bytes,22,opt,name=vapid,proto3,oneof"`
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -6954,6 +6968,105 @@ func (*Ask_Consent) isAsk_What() {}
 
 func (*Ask_Viewers) isAsk_What() {}
 
+func (*Ask_Vapid) isAsk_What() {}
+
+// Vapid asks VapidShard for the cluster's key of Web Push.
+type Vapid struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Private       bool                   `protobuf:"varint,1,opt,name=private,proto3" json:"private,omitempty"` // too
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Vapid) Reset() {
+	*x = Vapid{}
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Vapid) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Vapid) ProtoMessage() {}
+
+func (x *Vapid) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
+func (*Vapid) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *Vapid) GetPrivate() bool {
+	if x != nil {
+		return x.Private
+	}
+	return false
+}
+
+type VapidKey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Public        string                 `protobuf:"bytes,1,opt,name=public,proto3" json:"public,omitempty"` // base64url
+	Private       []byte                 `protobuf:"bytes,2,opt,name=private,proto3" json:"private,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *VapidKey) Reset() {
+	*x = VapidKey{}
+	mi := &file_actors_link_link_proto_msgTypes[65]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *VapidKey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*VapidKey) ProtoMessage() {}
+
+func (x *VapidKey) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[65]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
+func (*VapidKey) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+}
+
+func (x *VapidKey) GetPublic() string {
+	if x != nil {
+		return x.Public
+	}
+	return ""
+}
+
+func (x *VapidKey) GetPrivate() []byte {
+	if x != nil {
+		return x.Private
+	}
+	return nil
+}
+
 // Viewers are who may see something of a user.
 type Viewers struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6966,7 +7079,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6978,7 +7091,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6991,7 +7104,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -7027,7 +7140,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7039,7 +7152,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7052,7 +7165,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Consent) GetBy() string {
@@ -7087,7 +7200,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7099,7 +7212,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7112,7 +7225,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Naming) GetUser() string {
@@ -7141,7 +7254,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7153,7 +7266,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7166,7 +7279,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -7201,7 +7314,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7213,7 +7326,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7226,7 +7339,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -7261,7 +7374,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7273,7 +7386,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7286,7 +7399,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -7321,7 +7434,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7333,7 +7446,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7346,7 +7459,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -7381,7 +7494,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7393,7 +7506,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7406,7 +7519,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -7483,7 +7596,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7495,7 +7608,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7508,7 +7621,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -7542,7 +7655,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7554,7 +7667,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7567,7 +7680,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Explain) GetUser() string {
@@ -7603,13 +7716,14 @@ type Answer struct {
 	Unwilling     []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
 	Friends       []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
 	Viewers       *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
+	Vapid         *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7621,7 +7735,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7634,7 +7748,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -7752,6 +7866,13 @@ func (x *Answer) GetFriends() []string {
 func (x *Answer) GetViewers() *Viewers {
 	if x != nil {
 		return x.Viewers
+	}
+	return nil
+}
+
+func (x *Answer) GetVapid() *VapidKey {
+	if x != nil {
+		return x.Vapid
 	}
 	return nil
 }
@@ -8318,7 +8439,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x1a\n" +
 	"\badmitted\x18\x03 \x03(\tR\badmitted\x12\x1a\n" +
-	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\xd4\x04\n" +
+	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\x80\x05\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -8335,8 +8456,14 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06sights\x18\x12 \x01(\v2\x13.muster.link.SightsH\x00R\x06sights\x12-\n" +
 	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06naming\x120\n" +
 	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsent\x12\x1a\n" +
-	"\aviewers\x18\x15 \x01(\tH\x00R\aviewersB\x06\n" +
-	"\x04what\"U\n" +
+	"\aviewers\x18\x15 \x01(\tH\x00R\aviewers\x12*\n" +
+	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapidB\x06\n" +
+	"\x04what\"!\n" +
+	"\x05Vapid\x12\x18\n" +
+	"\aprivate\x18\x01 \x01(\bR\aprivate\"<\n" +
+	"\bVapidKey\x12\x16\n" +
+	"\x06public\x18\x01 \x01(\tR\x06public\x12\x18\n" +
+	"\aprivate\x18\x02 \x01(\fR\aprivate\"U\n" +
 	"\aViewers\x12\x1a\n" +
 	"\beveryone\x18\x01 \x01(\bR\beveryone\x12\x10\n" +
 	"\x03but\x18\x02 \x03(\tR\x03but\x12\x1c\n" +
@@ -8383,7 +8510,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xe0\x04\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x8d\x05\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -8404,7 +8531,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05after\x18\x0e \x01(\tR\x05after\x12\x1c\n" +
 	"\tunwilling\x18\x0f \x03(\tR\tunwilling\x12\x18\n" +
 	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
-	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x1a9\n" +
+	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
+	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xa5\x02\n" +
@@ -8459,7 +8587,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 76)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 78)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),               // 0: muster.link.Code
 	(Cause)(0),              // 1: muster.link.Cause
@@ -8527,18 +8655,20 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Following)(nil),       // 63: muster.link.Following
 	(*Admission)(nil),       // 64: muster.link.Admission
 	(*Ask)(nil),             // 65: muster.link.Ask
-	(*Viewers)(nil),         // 66: muster.link.Viewers
-	(*Consent)(nil),         // 67: muster.link.Consent
-	(*Naming)(nil),          // 68: muster.link.Naming
-	(*Sights)(nil),          // 69: muster.link.Sights
-	(*ContactsPage)(nil),    // 70: muster.link.ContactsPage
-	(*EventsPage)(nil),      // 71: muster.link.EventsPage
-	(*LettersPage)(nil),     // 72: muster.link.LettersPage
-	(*Event)(nil),           // 73: muster.link.Event
-	(*OnlinePage)(nil),      // 74: muster.link.OnlinePage
-	(*Explain)(nil),         // 75: muster.link.Explain
-	(*Answer)(nil),          // 76: muster.link.Answer
-	nil,                     // 77: muster.link.Answer.CountsEntry
+	(*Vapid)(nil),           // 66: muster.link.Vapid
+	(*VapidKey)(nil),        // 67: muster.link.VapidKey
+	(*Viewers)(nil),         // 68: muster.link.Viewers
+	(*Consent)(nil),         // 69: muster.link.Consent
+	(*Naming)(nil),          // 70: muster.link.Naming
+	(*Sights)(nil),          // 71: muster.link.Sights
+	(*ContactsPage)(nil),    // 72: muster.link.ContactsPage
+	(*EventsPage)(nil),      // 73: muster.link.EventsPage
+	(*LettersPage)(nil),     // 74: muster.link.LettersPage
+	(*Event)(nil),           // 75: muster.link.Event
+	(*OnlinePage)(nil),      // 76: muster.link.OnlinePage
+	(*Explain)(nil),         // 77: muster.link.Explain
+	(*Answer)(nil),          // 78: muster.link.Answer
+	nil,                     // 79: muster.link.Answer.CountsEntry
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	5,   // 0: muster.link.Up.attach:type_name -> muster.link.Attach
@@ -8567,7 +8697,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	54,  // 23: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	59,  // 24: muster.link.Down.room:type_name -> muster.link.RoomReply
 	60,  // 25: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	76,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
+	78,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
 	22,  // 27: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	16,  // 28: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	47,  // 29: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -8591,7 +8721,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	19,  // 47: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	20,  // 48: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	14,  // 49: muster.link.Act.import:type_name -> muster.link.Import
-	66,  // 50: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	68,  // 50: muster.link.Act.viewers:type_name -> muster.link.Viewers
 	0,   // 51: muster.link.Acted.code:type_name -> muster.link.Code
 	18,  // 52: muster.link.Acted.published:type_name -> muster.link.Published
 	15,  // 53: muster.link.Acted.contact:type_name -> muster.link.ContactRow
@@ -8634,25 +8764,27 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	58,  // 90: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	58,  // 91: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
 	0,   // 92: muster.link.Following.code:type_name -> muster.link.Code
-	74,  // 93: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	75,  // 94: muster.link.Ask.explain:type_name -> muster.link.Explain
-	70,  // 95: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	71,  // 96: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	72,  // 97: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	69,  // 98: muster.link.Ask.sights:type_name -> muster.link.Sights
-	68,  // 99: muster.link.Ask.naming:type_name -> muster.link.Naming
-	67,  // 100: muster.link.Ask.consent:type_name -> muster.link.Consent
-	0,   // 101: muster.link.Answer.code:type_name -> muster.link.Code
-	42,  // 102: muster.link.Answer.rows:type_name -> muster.link.Row
-	77,  // 103: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	15,  // 104: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	73,  // 105: muster.link.Answer.events:type_name -> muster.link.Event
-	66,  // 106: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	107, // [107:107] is the sub-list for method output_type
-	107, // [107:107] is the sub-list for method input_type
-	107, // [107:107] is the sub-list for extension type_name
-	107, // [107:107] is the sub-list for extension extendee
-	0,   // [0:107] is the sub-list for field type_name
+	76,  // 93: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	77,  // 94: muster.link.Ask.explain:type_name -> muster.link.Explain
+	72,  // 95: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	73,  // 96: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	74,  // 97: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	71,  // 98: muster.link.Ask.sights:type_name -> muster.link.Sights
+	70,  // 99: muster.link.Ask.naming:type_name -> muster.link.Naming
+	69,  // 100: muster.link.Ask.consent:type_name -> muster.link.Consent
+	66,  // 101: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	0,   // 102: muster.link.Answer.code:type_name -> muster.link.Code
+	42,  // 103: muster.link.Answer.rows:type_name -> muster.link.Row
+	79,  // 104: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	15,  // 105: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	75,  // 106: muster.link.Answer.events:type_name -> muster.link.Event
+	68,  // 107: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	67,  // 108: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	109, // [109:109] is the sub-list for method output_type
+	109, // [109:109] is the sub-list for method input_type
+	109, // [109:109] is the sub-list for extension type_name
+	109, // [109:109] is the sub-list for extension extendee
+	0,   // [0:109] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -8743,6 +8875,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Naming)(nil),
 		(*Ask_Consent)(nil),
 		(*Ask_Viewers)(nil),
+		(*Ask_Vapid)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -8750,7 +8883,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   76,
+			NumMessages:   78,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

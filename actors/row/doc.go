@@ -16,6 +16,8 @@
 //	v     seq                                event                 by readers
 //	l     seq                                dead letter            by readers
 //	h     –                                  hook cursor           by the webhook
+//	p     service, without a length          cursor                by the sender of Web Push
+//	w     –                                  VAPID key             in shard 0, when it is asked for
 //	m     –                                  counters              at opening
 //	x     Unix ms app user                   –                     by the sweep: whose something ends
 //	n     –                                  –                     at an erasure: who is named knows

@@ -19,6 +19,8 @@ const (
 	kindEvent      = 'v'
 	kindDeadLetter = 'l'
 	kindCursor     = 'h'
+	kindPushCursor = 'p'
+	kindVAPID      = 'w'
 	kindCounters   = 'm'
 	kindExpiry     = 'x'
 	kindNamesTold  = 'n'
@@ -174,7 +176,7 @@ func ExpiredBy(at int64) Range {
 
 // ReadUncommitted reports that a row may be asked for by its key before it is committed.
 func ReadUncommitted(key []byte) bool {
-	return len(key) > 0 && (key[0] == kindDedupe || key[0] == kindTaken || key[0] == kindOwn)
+	return len(key) > 0 && (key[0] == kindDedupe || key[0] == kindTaken || key[0] == kindOwn || key[0] == kindVAPID)
 }
 
 // Window is how long a dedupe row is kept, at least, from the hour in its id.

@@ -118,6 +118,8 @@ var names = map[byte]string{
 	kindEvent:      "event",
 	kindDeadLetter: "letter",
 	kindCursor:     "webhook cursor",
+	kindPushCursor: "push service cursor",
+	kindVAPID:      "VAPID key",
 	kindCounters:   "counters",
 	kindExpiry:     "expiry",
 	kindNamesTold:  "names told",

@@ -11,6 +11,7 @@
 //	log.ts, sending.ts, once.ts        what is said in rooms that last, and what goes there
 //	device.ts, tab.ts, storage.ts      which device this is; what the browser keeps
 //	page.ts, input.ts                  what the browser tells; whether the user is there
+//	push.ts                            the browser's subscription to Web Push
 //	pace.ts, retry.ts                  the server's rate; back-off
 //	wire.ts                            the schema, written by make proto
 package js
@@ -21,3 +22,8 @@ import _ "embed"
 //
 //go:embed muster.js
 var Source []byte
+
+// Worker is the text of muster-sw.js, the service worker that shows pushes. It is written by hand.
+//
+//go:embed muster-sw.js
+var Worker []byte

@@ -1127,6 +1127,158 @@ var Outbox = class {
 		this.#timer = setTimeout(() => this.#on.ack(), ACK.ms);
 	}
 };
+// src/push.ts
+const CONFIRM_MS = 864e5;
+const SUBSCRIBER = "push";
+const supported = () => !!globalThis.navigator?.serviceWorker && "PushManager" in globalThis && "Notification" in globalThis;
+var Push = class {
+	#options;
+	#session;
+	#store;
+	#owner;
+	#worker;
+	#turn = Promise.resolve();
+	#timer;
+	#told = "off";
+	constructor(options, session, store, owner) {
+		this.#options = supported() ? options : void 0;
+		this.#session = session;
+		this.#store = store;
+		this.#owner = owner;
+		this.#told = this.state;
+	}
+	get state() {
+		if (!this.#options) return "unsupported";
+		if (Notification.permission === "denied") return "denied";
+		return this.#store.getItem(SUBSCRIBER) === this.#owner.user() && Notification.permission === "granted" ? "on" : "off";
+	}
+	async subscribe() {
+		if (!this.#options) throw new MusterError({
+			name: "UNSUPPORTED",
+			message: "no option push, or no Web Push here"
+		});
+		if (await Notification.requestPermission() !== "granted") {
+			this.#tell();
+			throw new MusterError({
+				name: "NOT_ALLOWED",
+				message: "the user has not allowed notifications"
+			});
+		}
+		await this.#session.up();
+		await this.#alone(() => this.#register());
+		this.#confirmIn(CONFIRM_MS);
+	}
+	async unsubscribe() {
+		if (!this.#options) return;
+		await this.#alone(() => this.#end());
+		this.#session.conn?.call("device", {}).catch(() => {});
+	}
+	bye() {
+		if (this.state !== "on") return;
+		this.#session.conn?.send({ device: {} });
+		this.#alone(() => this.#end()).catch((error) => this.#owner.error(error));
+	}
+	listen(signal) {
+		if (!this.#options) return;
+		const tapped = ({ data }) => data?.muster && this.#owner.tapped(data.muster);
+		navigator.serviceWorker.addEventListener("message", tapped, { signal });
+		navigator.serviceWorker.startMessages();
+		signal.addEventListener("abort", () => clearTimeout(this.#timer), { once: true });
+		this.seen();
+	}
+	seen() {
+		if (!this.#options || hidden()) return;
+		this.#tell();
+		if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
+	}
+	confirm(failures = 0) {
+		if (!this.#options || !this.#session.conn) return;
+		this.#confirmIn(CONFIRM_MS);
+		this.#alone(async () => {
+			const subscriber = this.#store.getItem(SUBSCRIBER);
+			if (!subscriber) return;
+			if (subscriber !== this.#owner.user()) await this.#end();
+			else if (Notification.permission === "granted") await this.#register();
+		}).catch((error) => {
+			if (error.retryable) this.#confirmIn(backoff(failures, error.retryAfterMs), failures + 1);
+			else this.#owner.error(error);
+		});
+	}
+	#confirmIn(ms, failures = 0) {
+		clearTimeout(this.#timer);
+		if (this.#session.begun) this.#timer = setTimeout(() => this.confirm(failures), ms);
+	}
+	async #register() {
+		const user = this.#owner.user();
+		const { key: vapid } = await this.#session.call("webpush.key", {});
+		const key = Uint8Array.from(atob(vapid.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
+		const { pushManager } = await this.#registration();
+		let subscription = await pushManager.getSubscription();
+		const madeWith = String(new Uint8Array(subscription?.options.applicationServerKey ?? /* @__PURE__ */ new ArrayBuffer(0)));
+		if (subscription && madeWith !== String(key)) {
+			await subscription.unsubscribe();
+			subscription = null;
+		}
+		subscription ??= await pushManager.subscribe({
+			userVisibleOnly: true,
+			applicationServerKey: key
+		});
+		if (user !== this.#owner.user()) return;
+		const { endpoint, keys } = subscription.toJSON();
+		const token = JSON.stringify({
+			endpoint,
+			keys,
+			vapid,
+			url: this.#url()
+		});
+		await this.#session.call("device", {
+			provider: "webpush",
+			token
+		});
+		this.#store.setItem(SUBSCRIBER, user);
+	}
+	async #end() {
+		await (await (await this.#registration()).pushManager.getSubscription())?.unsubscribe();
+		this.#store.removeItem(SUBSCRIBER);
+		await this.#closeShown();
+	}
+	async #closeShown() {
+		for (const n of await (await this.#registration()).getNotifications()) if (n.tag.startsWith("muster:")) n.close();
+		await navigator.clearAppBadge?.().catch(() => {});
+	}
+	#url() {
+		const { href } = new URL(this.#options?.url ?? location.pathname, location.href);
+		return href.replace("%7Broom%7D", "{room}");
+	}
+	#registration() {
+		this.#worker ??= activeWorker(this.#options?.worker ?? "/muster-sw.js").catch((error) => {
+			this.#worker = void 0;
+			throw error;
+		});
+		return this.#worker;
+	}
+	#alone(change) {
+		const done = this.#turn.then(() => navigator.locks ? navigator.locks.request("muster.push", change) : change());
+		this.#turn = done.catch(() => {});
+		return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#tell());
+	}
+	#tell() {
+		if (this.#told !== this.state) this.#owner.changed(this.#told = this.state);
+	}
+};
+const failure = (error) => error instanceof MusterError ? error : new MusterError({
+	name: "PUSH_FAILED",
+	message: asError(error).message
+});
+async function activeWorker(worker) {
+	const registration = await (typeof worker === "string" ? navigator.serviceWorker.register(worker, { scope: new URL("muster-push/", new URL(worker, location.href)).href }) : worker);
+	while (!registration.active) {
+		const coming = registration.installing ?? registration.waiting;
+		if (!coming || coming.state === "redundant") throw new Error("the service worker could not be installed");
+		await new Promise((changed) => coming.addEventListener("statechange", changed, { once: true }));
+	}
+	return registration;
+}
 // src/receipts.ts
 const ACK_MS = 1e3;
 const ACK_ROOMS = 100;
@@ -2673,6 +2825,7 @@ var Client = class {
 	device;
 	session;
 	sending;
+	webPush;
 	input = new Input(() => this.session.conn);
 	typists = new Typists((event) => this.emit("typing", event));
 	view = new View((event, detail) => {
@@ -2739,6 +2892,13 @@ var Client = class {
 			error: (error) => this.error(error),
 			amiss: (conn, error, again) => this.wishes.amiss(conn, error, again)
 		});
+		const shared = new SafeStore(() => options.push && globalThis.localStorage, storagePrefix, (error) => this.error(error));
+		this.webPush = new Push(options.push, this.session, shared, {
+			user: () => shown.user,
+			changed: (state) => this.emit("push", { state }),
+			tapped: (about) => this.emit("notification", about),
+			error: (error) => this.error(error)
+		});
 		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(store, "outbox"), {
 			ack: () => this.ack(),
 			error: (error) => this.error(error)
@@ -2769,6 +2929,7 @@ var Client = class {
 	bye(forget) {
 		this.ack();
 		this.conversations.end();
+		this.webPush.bye();
 		if (forget) this.session.conn?.send({ device: { forget: true } });
 		this.session.conn?.send({ bye: {} });
 		this.device.keep("");
@@ -2796,7 +2957,10 @@ var Client = class {
 		this.#unlisten = new AbortController();
 		listen({
 			input: this.#options.trackActivity ? () => this.#shown.activity() : void 0,
-			visibility: () => this.input.visibility(),
+			visibility: () => {
+				this.input.visibility();
+				this.webPush.seen();
+			},
 			change: () => this.session.check(),
 			hide: (kept) => {
 				this.device.tab.release();
@@ -2808,6 +2972,7 @@ var Client = class {
 				this.#shown.connect().catch(() => {});
 			}
 		}, this.#unlisten.signal);
+		this.webPush.listen(this.#unlisten.signal);
 	}
 	declare(conn, plain) {
 		const { watch, rooms } = this.wishes.declare(conn, plain);
@@ -2857,6 +3022,7 @@ var Client = class {
 		this.wishes.sync();
 		this.sending.start(reply.user);
 		this.conversations.connected(conn, reply.conversations);
+		this.webPush.confirm();
 	}
 	push(conn, push) {
 		if (push.presence) this.view.push(push.presence);
@@ -3020,6 +3186,9 @@ var Muster = class extends Target {
 	}
 	get connected() {
 		return this.#client.session.conn !== null;
+	}
+	get push() {
+		return this.#client.webPush;
 	}
 	get deviceId() {
 		return this.#client.device.id;

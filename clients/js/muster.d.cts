@@ -27,6 +27,7 @@ export type { Conversation };
 export type { MusterEvent, MusterEvents };
 export type { CreateOptions, MusterOptions, OnceOptions, PublishOptions, SendOptions };
 export type { Delivery, Position, PositionStore };
+export type { Notified, Push, PushOptions, PushState };
 export type { Message };
 export type { Connection };
 export type { Contact, Presence, PresenceChange };
@@ -73,6 +74,8 @@ declare class Muster extends Target<MusterEvents> {
     /** How the connection is. */
     get connection(): Connection;
     get connected(): boolean;
+    /** Notifications in this browser, with the option `push`. */
+    get push(): Push;
     get deviceId(): string;
     /**
      * Connects and stays connected. Resolves at the first connection, rejects when the server refuses for good, or three
@@ -422,6 +425,12 @@ interface MusterEvents {
     };
     /** A relation changed, by either side or on another device. */
     contact: Contact;
+    /** {@link Push#state} has changed. */
+    push: {
+        state: PushState;
+    };
+    /** A notification was tapped while this page was open. */
+    notification: Notified;
     /** The answer to a ping of ours. */
     latency: {
         ms: number;
@@ -490,6 +499,8 @@ interface MusterOptions {
      * said there.
      */
     conversations?: boolean;
+    /** Keeps the browser's subscription to Web Push right, once the user wants one: see {@link Muster#push}. */
+    push?: PushOptions;
     /** Default: sessionStorage. What it does not take is kept in memory, and the event `error` says so once. */
     storage?: Store;
     /** Default: "muster." */
@@ -513,6 +524,42 @@ interface SendOptions extends Omit<wire.Send, "room" | "user" | "body" | "client
 }
 /** How a room is made: see RoomCreate in docs/protocol.md. */
 interface CreateOptions extends Omit<wire.RoomCreate, "room" | "client_id">, OnceOptions {
+}
+/** Whether this browser gets the user's pushes. `denied`: the user has forbidden it, and is not asked again. */
+type PushState = "unsupported" | "denied" | "off" | "on";
+/** See docs/webpush.md. */
+interface PushOptions {
+    /**
+     * Where the page's origin serves muster-sw.js, or the ServiceWorkerRegistration of a worker that imports it. Default:
+     * /muster-sw.js.
+     */
+    worker?: string | {
+        scope: string;
+    } | Promise<{
+        scope: string;
+    }>;
+    /** What a tap on a notification opens, with `{room}` for the room. Default: this page. */
+    url?: string;
+}
+/** What a notification is about. */
+interface Notified {
+    /** Missing: an entry of the outbox. */
+    room?: string;
+    offset: number;
+    from?: string;
+    mention?: boolean;
+    /** In that room. */
+    unread: number;
+}
+/** Notifications by Web Push. A browser has one subscription for all its tabs, and that is one user's. */
+declare class Push {
+    #private;
+    /** `unsupported` also without the option `push`, and on an iPhone unless the page is on the home screen. */
+    get state(): PushState;
+    /** Asks the user for permission, and subscribes. Call it in a click or tap, before anything is awaited. */
+    subscribe(): Promise<void>;
+    /** Ends pushes to this browser. It needs no connection. */
+    unsubscribe(): Promise<void>;
 }
 /** A message as a room shows it: an entry of its log, or what this user writes and the log does not have yet. */
 interface Message extends Omit<wire.RoomMessage, "offset"> {
@@ -593,6 +640,7 @@ export interface Command {
     append?: Append;
     scheduled?: Scheduled;
     "room.mute"?: RoomMute;
+    "webpush.key"?: WebpushKey;
 }
 /** Reply is one server frame: the answer to a command, a push, or, when empty, the server's ping. */
 export interface Reply {
@@ -645,6 +693,7 @@ export interface Reply {
     append?: AppendReply;
     scheduled?: ScheduledReply;
     "room.mute"?: Empty;
+    "webpush.key"?: WebpushKeyReply;
 }
 export type Empty = Record<string, never>;
 /** Error codes and names are append-only; docs/errors.md lists them. */
@@ -1549,6 +1598,12 @@ export interface Device {
     token?: string;
     /** The device reads the outbox no longer: entries do not wait for it. */
     forget?: boolean;
+}
+/** WebpushKey asks for the key that a browser subscribes with. NOT_AVAILABLE: the server sends no Web Push. */
+export type WebpushKey = Record<string, never>;
+export interface WebpushKeyReply {
+    /** The public VAPID key, in base64url. */
+    key: string;
 }
 /** OutboxPush carries outbox entries in order, or says why some are missing. Take reset first, then gap, then entries. */
 export interface OutboxPush {

@@ -240,6 +240,8 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Command_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
+	case *Command_WebpushKey:
+		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
 	}
 	return append(b, '}')
 }
@@ -480,6 +482,11 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_RoomMute{v}
 				f.end("room.mute", v.decodeJSON(d))
 			}
+		case "webpush.key":
+			if v := new(WebpushKey); f.alone(x.Method == nil, "webpush.key") {
+				x.Method = &Command_WebpushKey{v}
+				f.end("webpush.key", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -592,6 +599,8 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Reply_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
+	case *Reply_WebpushKey:
+		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
 	}
 	return append(b, '}')
 }
@@ -841,6 +850,11 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "room.mute") {
 				x.Body = &Reply_RoomMute{v}
 				f.end("room.mute", v.decodeJSON(d))
+			}
+		case "webpush.key":
+			if v := new(WebpushKeyReply); f.alone(x.Body == nil, "webpush.key") {
+				x.Body = &Reply_WebpushKey{v}
+				f.end("webpush.key", v.decodeJSON(d))
 			}
 		default:
 			f.skip()
@@ -3829,6 +3843,47 @@ func (x *Device) decodeJSON(d *jx.Decoder) error {
 			f.str(1, "token", &x.Token)
 		case "forget":
 			f.boolean(2, "forget", &x.Forget)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *WebpushKey) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	return append(b, '}')
+}
+
+func (x *WebpushKey) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *WebpushKeyReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"key":`, x.Key)
+	return append(b, '}')
+}
+
+func (x *WebpushKeyReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "key":
+			f.str(0, "key", &x.Key)
 		default:
 			f.skip()
 		}

@@ -314,6 +314,7 @@ type Command struct {
 	//	*Command_Append
 	//	*Command_Scheduled
 	//	*Command_RoomMute
+	//	*Command_WebpushKey
 	Method        isCommand_Method `protobuf_oneof:"method"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -777,6 +778,15 @@ func (x *Command) GetRoomMute() *RoomMute {
 	return nil
 }
 
+func (x *Command) GetWebpushKey() *WebpushKey {
+	if x != nil {
+		if x, ok := x.Method.(*Command_WebpushKey); ok {
+			return x.WebpushKey
+		}
+	}
+	return nil
+}
+
 type isCommand_Method interface {
 	isCommand_Method()
 }
@@ -965,6 +975,10 @@ type Command_RoomMute struct {
 	RoomMute *RoomMute `protobuf:"bytes,42,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
 
+type Command_WebpushKey struct {
+	WebpushKey *WebpushKey `protobuf:"bytes,48,opt,name=webpush_key,json=webpush.key,proto3,oneof"`
+}
+
 func (*Command_Connect) isCommand_Method() {}
 
 func (*Command_Refresh) isCommand_Method() {}
@@ -1057,6 +1071,8 @@ func (*Command_Scheduled) isCommand_Method() {}
 
 func (*Command_RoomMute) isCommand_Method() {}
 
+func (*Command_WebpushKey) isCommand_Method() {}
+
 // Reply is one server frame: the answer to a command, a push, or, when empty,
 // the server's ping.
 type Reply struct {
@@ -1112,6 +1128,7 @@ type Reply struct {
 	//	*Reply_Append
 	//	*Reply_Scheduled
 	//	*Reply_RoomMute
+	//	*Reply_WebpushKey
 	Body          isReply_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1593,6 +1610,15 @@ func (x *Reply) GetRoomMute() *Empty {
 	return nil
 }
 
+func (x *Reply) GetWebpushKey() *WebpushKeyReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_WebpushKey); ok {
+			return x.WebpushKey
+		}
+	}
+	return nil
+}
+
 type isReply_Body interface {
 	isReply_Body()
 }
@@ -1789,6 +1815,10 @@ type Reply_RoomMute struct {
 	RoomMute *Empty `protobuf:"bytes,48,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
 
+type Reply_WebpushKey struct {
+	WebpushKey *WebpushKeyReply `protobuf:"bytes,54,opt,name=webpush_key,json=webpush.key,proto3,oneof"`
+}
+
 func (*Reply_Error) isReply_Body() {}
 
 func (*Reply_Connect) isReply_Body() {}
@@ -1884,6 +1914,8 @@ func (*Reply_Append) isReply_Body() {}
 func (*Reply_Scheduled) isReply_Body() {}
 
 func (*Reply_RoomMute) isReply_Body() {}
+
+func (*Reply_WebpushKey) isReply_Body() {}
 
 type Empty struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8311,6 +8343,88 @@ func (x *Device) GetForget() bool {
 	return false
 }
 
+// WebpushKey asks for the key that a browser subscribes with. NOT_AVAILABLE: the server sends no Web Push.
+type WebpushKey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebpushKey) Reset() {
+	*x = WebpushKey{}
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebpushKey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebpushKey) ProtoMessage() {}
+
+func (x *WebpushKey) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
+func (*WebpushKey) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+}
+
+type WebpushKeyReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The public VAPID key, in base64url.
+	Key           string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WebpushKeyReply) Reset() {
+	*x = WebpushKeyReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WebpushKeyReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WebpushKeyReply) ProtoMessage() {}
+
+func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
+func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+}
+
+func (x *WebpushKeyReply) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
 // OutboxPush carries outbox entries in order, or says why some are missing. Take reset first, then gap, then entries.
 type OutboxPush struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -8331,7 +8445,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8343,7 +8457,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8356,7 +8470,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -8409,7 +8523,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8421,7 +8535,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8434,7 +8548,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -8484,7 +8598,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8496,7 +8610,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8509,7 +8623,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -8590,7 +8704,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8602,7 +8716,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8615,7 +8729,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Occupant) GetUser() string {
@@ -8657,7 +8771,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8669,7 +8783,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8682,7 +8796,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -8732,7 +8846,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8744,7 +8858,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8757,7 +8871,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Presence) GetUser() string {
@@ -8868,7 +8982,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8880,7 +8994,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8893,7 +9007,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -8943,7 +9057,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8955,7 +9069,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8968,7 +9082,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -9032,7 +9146,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9044,7 +9158,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9057,7 +9171,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -9127,7 +9241,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9139,7 +9253,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9152,7 +9266,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -9182,7 +9296,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9194,7 +9308,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9207,7 +9321,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -9246,7 +9360,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9258,7 +9372,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9271,7 +9385,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -9312,7 +9426,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9324,7 +9438,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9337,7 +9451,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -9381,7 +9495,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9393,7 +9507,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9406,7 +9520,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -9563,7 +9677,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xff\x11\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xba\x12\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12.\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectH\x00R\aconnect\x12.\n" +
@@ -9617,8 +9731,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsH\x00R\breceipts\x12+\n" +
 	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendH\x00R\x06append\x124\n" +
 	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledH\x00R\tscheduled\x123\n" +
-	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.muteB\b\n" +
-	"\x06method\"\x95\x13\n" +
+	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.mute\x129\n" +
+	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyH\x00R\vwebpush.keyB\b\n" +
+	"\x06method\"\xd5\x13\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -9674,7 +9789,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\breceipts\x183 \x01(\v2\x18.muster.v1.ReceiptsReplyH\x00R\breceipts\x120\n" +
 	"\x06append\x184 \x01(\v2\x16.muster.v1.AppendReplyH\x00R\x06append\x129\n" +
 	"\tscheduled\x185 \x01(\v2\x19.muster.v1.ScheduledReplyH\x00R\tscheduled\x120\n" +
-	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.muteB\x06\n" +
+	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.mute\x12>\n" +
+	"\vwebpush_key\x186 \x01(\v2\x1a.muster.v1.WebpushKeyReplyH\x00R\vwebpush.keyB\x06\n" +
 	"\x04body\"\a\n" +
 	"\x05Empty\"\xbd\x01\n" +
 	"\x05Error\x12\x12\n" +
@@ -10174,7 +10290,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06Device\x12\x1a\n" +
 	"\bprovider\x18\x01 \x01(\tR\bprovider\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x16\n" +
-	"\x06forget\x18\x03 \x01(\bR\x06forget\"\xa6\x01\n" +
+	"\x06forget\x18\x03 \x01(\bR\x06forget\"\f\n" +
+	"\n" +
+	"WebpushKey\"#\n" +
+	"\x0fWebpushKeyReply\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\"\xa6\x01\n" +
 	"\n" +
 	"OutboxPush\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x12\n" +
@@ -10323,7 +10443,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 103)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 105)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -10418,21 +10538,23 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*RoomAck)(nil),                   // 90: muster.v1.RoomAck
 	(*NotifyWhen)(nil),                // 91: muster.v1.NotifyWhen
 	(*Device)(nil),                    // 92: muster.v1.Device
-	(*OutboxPush)(nil),                // 93: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 94: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 95: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 96: muster.v1.Occupant
-	(*DeviceState)(nil),               // 97: muster.v1.DeviceState
-	(*Presence)(nil),                  // 98: muster.v1.Presence
-	(*Self)(nil),                      // 99: muster.v1.Self
-	(*TypingPush)(nil),                // 100: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 101: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 102: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 103: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 104: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 105: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 106: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 107: google.protobuf.FieldOptions
+	(*WebpushKey)(nil),                // 93: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 94: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 95: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 96: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 97: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 98: muster.v1.Occupant
+	(*DeviceState)(nil),               // 99: muster.v1.DeviceState
+	(*Presence)(nil),                  // 100: muster.v1.Presence
+	(*Self)(nil),                      // 101: muster.v1.Self
+	(*TypingPush)(nil),                // 102: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 103: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 104: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 105: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 106: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 107: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 108: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 109: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -10481,141 +10603,143 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	59,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
 	62,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
 	44,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	7,   // 46: muster.v1.Reply.error:type_name -> muster.v1.Error
-	10,  // 47: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	12,  // 48: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	6,   // 49: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	15,  // 50: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	17,  // 51: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	19,  // 52: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	6,   // 53: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	6,   // 54: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	6,   // 55: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	6,   // 56: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	6,   // 57: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	6,   // 58: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	6,   // 59: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	30,  // 60: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	6,   // 61: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	33,  // 62: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	82,  // 63: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	84,  // 64: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	6,   // 65: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	88,  // 66: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	6,   // 67: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	6,   // 68: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	6,   // 69: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	106, // 70: muster.v1.Reply.push:type_name -> muster.v1.Push
-	36,  // 71: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	36,  // 72: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	50,  // 73: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	77,  // 74: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	36,  // 75: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	6,   // 76: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	36,  // 77: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	36,  // 78: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	47,  // 79: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	74,  // 80: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	73,  // 81: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	6,   // 82: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 83: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	6,   // 84: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	50,  // 85: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	50,  // 86: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	6,   // 87: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	69,  // 88: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	54,  // 89: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	57,  // 90: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	60,  // 91: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	63,  // 92: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	6,   // 93: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	1,   // 94: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	29,  // 95: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	9,   // 96: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	98,  // 97: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	30,  // 98: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	99,  // 99: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	93,  // 100: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	73,  // 101: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	98,  // 102: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	98,  // 103: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	25,  // 104: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	25,  // 105: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	25,  // 106: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	25,  // 107: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	25,  // 108: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	25,  // 109: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	25,  // 110: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	27,  // 111: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	25,  // 112: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	96,  // 113: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	7,   // 114: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	96,  // 115: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	39,  // 116: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	39,  // 117: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	37,  // 118: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	39,  // 119: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 120: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	48,  // 121: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	55,  // 122: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	64,  // 123: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	49,  // 124: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	70,  // 125: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	77,  // 126: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	74,  // 127: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	78,  // 128: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	75,  // 129: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	58,  // 130: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	78,  // 131: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	7,   // 132: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	58,  // 133: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	80,  // 134: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	79,  // 135: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	55,  // 136: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	54,  // 137: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	39,  // 138: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 139: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	85,  // 140: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	85,  // 141: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	90,  // 142: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	95,  // 143: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	94,  // 144: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 145: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 146: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 147: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 148: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 149: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	97,  // 150: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 151: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	98,  // 152: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 153: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 154: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	96,  // 155: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	96,  // 156: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	102, // 157: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 158: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	98,  // 159: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	99,  // 160: muster.v1.Push.self:type_name -> muster.v1.Self
-	100, // 161: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	101, // 162: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	103, // 163: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	104, // 164: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	105, // 165: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	93,  // 166: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	85,  // 167: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	78,  // 168: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	74,  // 169: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	66,  // 170: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	58,  // 171: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	54,  // 172: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	61,  // 173: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	107, // 174: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	107, // 175: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	176, // [176:176] is the sub-list for method output_type
-	176, // [176:176] is the sub-list for method input_type
-	176, // [176:176] is the sub-list for extension type_name
-	174, // [174:176] is the sub-list for extension extendee
-	0,   // [0:174] is the sub-list for field type_name
+	93,  // 46: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	7,   // 47: muster.v1.Reply.error:type_name -> muster.v1.Error
+	10,  // 48: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	12,  // 49: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	6,   // 50: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	15,  // 51: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	17,  // 52: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	19,  // 53: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	6,   // 54: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	6,   // 55: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	6,   // 56: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	6,   // 57: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	6,   // 58: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	6,   // 59: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	6,   // 60: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	30,  // 61: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	6,   // 62: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	33,  // 63: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	82,  // 64: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	84,  // 65: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	6,   // 66: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	88,  // 67: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	6,   // 68: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	6,   // 69: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	6,   // 70: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	108, // 71: muster.v1.Reply.push:type_name -> muster.v1.Push
+	36,  // 72: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	36,  // 73: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	50,  // 74: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	77,  // 75: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	36,  // 76: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	6,   // 77: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	36,  // 78: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	36,  // 79: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	47,  // 80: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	74,  // 81: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	73,  // 82: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	6,   // 83: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 84: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	6,   // 85: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	50,  // 86: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	50,  // 87: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	6,   // 88: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	69,  // 89: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	54,  // 90: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	57,  // 91: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	60,  // 92: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	63,  // 93: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	6,   // 94: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	94,  // 95: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	1,   // 96: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	29,  // 97: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	9,   // 98: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	100, // 99: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	30,  // 100: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	101, // 101: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	95,  // 102: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	73,  // 103: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	100, // 104: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	100, // 105: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	25,  // 106: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	25,  // 107: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	25,  // 108: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	25,  // 109: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	25,  // 110: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	25,  // 111: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	25,  // 112: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	27,  // 113: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	25,  // 114: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	98,  // 115: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	7,   // 116: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	98,  // 117: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	39,  // 118: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	39,  // 119: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	37,  // 120: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	39,  // 121: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 122: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	48,  // 123: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	55,  // 124: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	64,  // 125: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	49,  // 126: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	70,  // 127: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	77,  // 128: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	74,  // 129: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	78,  // 130: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	75,  // 131: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	58,  // 132: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	78,  // 133: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 134: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	58,  // 135: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	80,  // 136: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	79,  // 137: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	55,  // 138: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	54,  // 139: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	39,  // 140: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 141: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	85,  // 142: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	85,  // 143: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	90,  // 144: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	97,  // 145: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	96,  // 146: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 147: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 148: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 149: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 150: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 151: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	99,  // 152: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 153: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	100, // 154: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 155: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 156: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	98,  // 157: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	98,  // 158: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	104, // 159: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 160: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	100, // 161: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	101, // 162: muster.v1.Push.self:type_name -> muster.v1.Self
+	102, // 163: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	103, // 164: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	105, // 165: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	106, // 166: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	107, // 167: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	95,  // 168: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	85,  // 169: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	78,  // 170: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	74,  // 171: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	66,  // 172: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	58,  // 173: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	54,  // 174: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	61,  // 175: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	109, // 176: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	109, // 177: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	178, // [178:178] is the sub-list for method output_type
+	178, // [178:178] is the sub-list for method input_type
+	178, // [178:178] is the sub-list for extension type_name
+	176, // [176:178] is the sub-list for extension extendee
+	0,   // [0:176] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -10670,6 +10794,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Append)(nil),
 		(*Command_Scheduled)(nil),
 		(*Command_RoomMute)(nil),
+		(*Command_WebpushKey)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{
 		(*Reply_Error)(nil),
@@ -10720,6 +10845,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Append)(nil),
 		(*Reply_Scheduled)(nil),
 		(*Reply_RoomMute)(nil),
+		(*Reply_WebpushKey)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[12].OneofWrappers = []any{}
@@ -10734,7 +10860,7 @@ func file_clients_wire_muster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   103,
+			NumMessages:   105,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

@@ -45,7 +45,8 @@ type Config struct {
 	Keys   []Key           // none: every call of the API is refused
 	Ready  func() []string // why the node is not ready, sorted; empty: it is. nil: always ready
 
-	AnyUser func() bool // as that of edge.Config
+	AnyUser      func() bool              // as that of edge.Config
+	Subscription func(token string) error // likewise
 
 	Gatherer   prometheus.Gatherer   // what /metrics shows; nil: no /metrics
 	Registerer prometheus.Registerer // where the API's own metrics go; nil: nowhere

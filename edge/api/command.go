@@ -13,7 +13,7 @@ import (
 
 // check completes who makes a request, and says what is wrong with it.
 func (a *API) check(ctx context.Context, from *request.Caller, c *wire.Command) error {
-	from.App, from.AnyUser = appOf(ctx), a.cfg.AnyUser
+	from.App, from.AnyUser, from.Subscription = appOf(ctx), a.cfg.AnyUser, a.cfg.Subscription
 	from.Backend, from.Invisible = true, true // the user may be
 	line := request.Of(c)
 	if bad := line.Check(*from, c); bad != nil {

@@ -36,6 +36,7 @@ func TestGuide(t *testing.T) {
 	core.online("default", "dave")
 	a := newAPI(t, core)
 	a.cfg.Hooks = &hooked{back: map[uint32]uint64{}}
+	a.cfg.Subscription = func(string) error { return nil }
 	a.mux.HandleFunc("GET /metrics", func(http.ResponseWriter, *http.Request) {})
 	shown := map[string]bool{} // routes with an example
 	last, checked := "", 0

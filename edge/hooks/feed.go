@@ -11,7 +11,8 @@ import (
 
 // Source is where the events are. It is safe for concurrent use; a shard that is not led here is an error.
 type Source interface {
-	// ReadEvents returns up to limit events with a seq greater than after, in order, and the seq of the oldest kept (0: none).
+	// ReadEvents returns up to limit events with a seq greater than after, in order, and the seq of the oldest kept
+	// (0: none).
 	ReadEvents(shard uint32, after uint64, limit int) (events []*link.Event, first uint64, err error)
 	// HookCursor is the seq of the last event that is done with, 0: none.
 	HookCursor(shard uint32) (uint64, error)

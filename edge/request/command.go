@@ -25,6 +25,8 @@ type Caller struct {
 	Linearizable bool // a read misses nothing that was acknowledged before; the core may not be able to say
 
 	AnyUser func() bool // all nodes know all that this one knows: see User and Document
+
+	Subscription func(token string) error // what is wrong with that of a browser; nil: there is no Web Push
 }
 
 // Command is a line of the table: what is to be known of one command.
@@ -60,7 +62,7 @@ func (l *Command) Asks(from Caller, c *wire.Command) []*link.Up {
 	var list []*link.Up
 	for _, ask := range l.asks {
 		if up := ask(from, c); up != nil {
-			if up.GetAct().GetRoom() == "" {
+			if up.GetAct().GetRoom() == "" && up.GetAsk().GetVapid() == nil {
 				up.Shard = link.ShardOf(from.App, link.KindUser, from.User)
 			}
 			list = append(list, up)

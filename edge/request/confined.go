@@ -33,7 +33,7 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 	case *wire.Command_Refresh, *wire.Command_Bye, *wire.Command_Ping, *wire.Command_Activity,
 		*wire.Command_ClientState,
 		*wire.Command_Status, *wire.Command_Claim, *wire.Command_ClaimEnd, *wire.Command_Audience, *wire.Command_Block,
-		*wire.Command_Device, *wire.Command_RoomLeave, *wire.Command_Conversations:
+		*wire.Command_Device, *wire.Command_WebpushKey, *wire.Command_RoomLeave, *wire.Command_Conversations:
 		return true
 	case *wire.Command_Connect:
 		return len(m.Connect.Watch) == 0 && !m.Connect.Contacts // its rooms are refused one by one

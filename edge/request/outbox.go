@@ -23,7 +23,7 @@ func notifyWhen(_ Caller, m *wire.NotifyWhen) *link.Act {
 	}
 }
 
-func checkDevice(_ Caller, m *wire.Device) *Fault {
+func checkDevice(from Caller, m *wire.Device) *Fault {
 	switch {
 	case len(m.Provider) > wire.MaxProvider:
 		return Bad("device.provider: more than %d bytes", wire.MaxProvider)
@@ -34,7 +34,7 @@ func checkDevice(_ Caller, m *wire.Device) *Fault {
 	case m.Forget && m.Token != "":
 		return Bad("device: a device that is forgotten has no token")
 	}
-	return nil
+	return checkSubscription(from, m)
 }
 
 func setDevice(from Caller, m *wire.Device) *link.Act {

@@ -51,4 +51,5 @@ var Table = []*Command{
 	here("ack", "", (*wire.Command).GetAck, checkAck),
 	act("notify_when", "notify-when", (*wire.Command).GetNotifyWhen, checkNotifyWhen, notifyWhen),
 	act("device", "device", (*wire.Command).GetDevice, checkDevice, setDevice),
+	webPushKey(),
 }

@@ -120,7 +120,10 @@ func (r *runner) server(flags ...string) (*target, error) {
 
 // serveArgs are the arguments of a child server with the name given and more flags.
 func (r *runner) serveArgs(name string, flags ...string) []string {
-	args := append([]string{"serve", "--dev", "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--node-name", name, "--pprof", "--log-level", "warn"}, raised...)
+	args := append([]string{
+		"serve", "--dev", "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--node-name", name, "--pprof",
+		"--log-level", "warn", "--push=false", // as without --dev
+	}, raised...)
 	return append(append(args, flags...), r.opt.Serve...)
 }
 

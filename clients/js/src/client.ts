@@ -11,6 +11,7 @@ import type { Muster } from "./muster.js";
 import type { MusterOptions } from "./options.js";
 import { Outbox, positionIn } from "./outbox.js";
 import { listen } from "./page.js";
+import { Push } from "./push.js";
 import { Receipts } from "./receipts.js";
 import { Sending } from "./sending.js";
 import { type Connection, type Owner, Session } from "./session.js";
@@ -31,6 +32,7 @@ export class Client implements Owner {
   device: Device;
   session: Session;
   sending: Sending;
+  webPush: Push;
   input = new Input(() => this.session.conn);
   typists = new Typists((event) => this.emit("typing", event));
   view = new View((event, detail) => {
@@ -95,6 +97,17 @@ export class Client implements Owner {
       error: (error) => this.error(error),
       amiss: (conn, error, again) => this.wishes.amiss(conn, error, again),
     });
+    const shared = new SafeStore(
+      () => options.push && globalThis.localStorage,
+      storagePrefix,
+      (error) => this.error(error),
+    );
+    this.webPush = new Push(options.push, this.session, shared, {
+      user: () => shown.user,
+      changed: (state) => this.emit("push", { state }),
+      tapped: (about) => this.emit("notification", about),
+      error: (error) => this.error(error),
+    });
     if (options.outbox) {
       this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(store, "outbox"), {
         ack: () => this.ack(),
@@ -125,6 +138,7 @@ export class Client implements Owner {
   bye(forget: boolean): void {
     this.ack();
     this.conversations.end();
+    this.webPush.bye();
     if (forget) this.session.conn?.send({ device: { forget: true } });
     this.session.conn?.send({ bye: {} });
     this.device.keep("");
@@ -151,7 +165,10 @@ export class Client implements Owner {
     this.#unlisten = new AbortController();
     const reader = {
       input: this.#options.trackActivity ? () => this.#shown.activity() : undefined,
-      visibility: () => this.input.visibility(),
+      visibility: () => {
+        this.input.visibility();
+        this.webPush.seen();
+      },
       change: () => this.session.check(),
       hide: (kept: boolean) => {
         this.device.tab.release();
@@ -164,6 +181,7 @@ export class Client implements Owner {
       },
     };
     listen(reader, this.#unlisten.signal);
+    this.webPush.listen(this.#unlisten.signal);
   }
 
   // What the session calls: see Owner.
@@ -213,6 +231,7 @@ export class Client implements Owner {
     this.wishes.sync();
     this.sending.start(reply.user);
     void this.conversations.connected(conn, reply.conversations);
+    this.webPush.confirm();
   }
 
   push(conn: Conn, push: wire.Push): void {

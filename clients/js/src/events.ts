@@ -1,5 +1,6 @@
 import type { Conversation } from "./conversations.js";
 import type { MusterError } from "./error.js";
+import type { Notified, PushState } from "./push.js";
 import type { Ticks } from "./receipts.js";
 import type { Message } from "./sending.js";
 import type { Connection } from "./session.js";
@@ -38,6 +39,10 @@ export interface MusterEvents {
   ticks: Ticks & { room: string };
   /** A relation changed, by either side or on another device. */
   contact: Contact;
+  /** {@link Push#state} has changed. */
+  push: { state: PushState };
+  /** A notification was tapped while this page was open. */
+  notification: Notified;
   /** The answer to a ping of ours. */
   latency: { ms: number };
   /** An error that no caller waits for, or what the outbox's handler threw. */

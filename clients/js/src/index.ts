@@ -27,6 +27,7 @@ export type { Conversation } from "./conversations.js";
 export type { MusterEvent, MusterEvents } from "./events.js";
 export type { CreateOptions, MusterOptions, OnceOptions, PublishOptions, SendOptions } from "./options.js";
 export type { Delivery, Position, PositionStore } from "./outbox.js";
+export type { Notified, Push, PushOptions, PushState } from "./push.js";
 export type { Message } from "./sending.js";
 export type { Connection } from "./session.js";
 export type { Contact, Presence, PresenceChange } from "./view.js";

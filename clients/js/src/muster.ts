@@ -7,6 +7,7 @@ import { type MusterEvents, Target } from "./events.js";
 import { grow } from "./growing.js";
 import { type RoomMethod, once } from "./once.js";
 import type { CreateOptions, MusterOptions, PublishOptions, SendOptions } from "./options.js";
+import type { Push } from "./push.js";
 import type { Ticks } from "./receipts.js";
 import { listContacts, setBlocks } from "./relations.js";
 import type { Room } from "./room.js";
@@ -45,6 +46,10 @@ export class Muster extends Target<MusterEvents> {
   }
   get connected(): boolean {
     return this.#client.session.conn !== null;
+  }
+  /** Notifications in this browser, with the option `push`. */
+  get push(): Push {
+    return this.#client.webPush;
   }
   get deviceId(): string {
     return this.#client.device.id;

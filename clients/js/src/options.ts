@@ -1,4 +1,5 @@
 import type { Delivery, PositionStore } from "./outbox.js";
+import type { PushOptions } from "./push.js";
 import type { SocketClass } from "./session.js";
 import type { Store } from "./storage.js";
 import type { TokenSource } from "./token.js";
@@ -37,6 +38,8 @@ export interface MusterOptions {
    * said there.
    */
   conversations?: boolean;
+  /** Keeps the browser's subscription to Web Push right, once the user wants one: see {@link Muster#push}. */
+  push?: PushOptions;
   /** Default: sessionStorage. What it does not take is kept in memory, and the event `error` says so once. */
   storage?: Store;
   /** Default: "muster." */

@@ -60,6 +60,7 @@ export interface Command {
   append?: Append;
   scheduled?: Scheduled;
   "room.mute"?: RoomMute;
+  "webpush.key"?: WebpushKey;
 }
 
 /** Reply is one server frame: the answer to a command, a push, or, when empty, the server's ping. */
@@ -113,6 +114,7 @@ export interface Reply {
   append?: AppendReply;
   scheduled?: ScheduledReply;
   "room.mute"?: Empty;
+  "webpush.key"?: WebpushKeyReply;
 }
 
 export type Empty = Record<string, never>;
@@ -1104,6 +1106,14 @@ export interface Device {
   token?: string;
   /** The device reads the outbox no longer: entries do not wait for it. */
   forget?: boolean;
+}
+
+/** WebpushKey asks for the key that a browser subscribes with. NOT_AVAILABLE: the server sends no Web Push. */
+export type WebpushKey = Record<string, never>;
+
+export interface WebpushKeyReply {
+  /** The public VAPID key, in base64url. */
+  key: string;
 }
 
 /** OutboxPush carries outbox entries in order, or says why some are missing. Take reset first, then gap, then entries. */

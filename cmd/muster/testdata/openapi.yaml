@@ -6518,3 +6518,48 @@ paths:
       summary: Set or end a user's status
       tags:
         - user
+  /v1/webpush/key:
+    get:
+      operationId: webpush-key
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                additionalProperties: true
+                properties:
+                  key:
+                    description: The public VAPID key, in base64url.
+                    type: string
+                required:
+                  - key
+                type: object
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: The public VAPID key that browsers subscribe with
+      tags:
+        - outbox

@@ -37,7 +37,7 @@ type Browser struct {
 // Token is the subscription as a device registers it.
 func (b *Browser) Token() string {
 	token, _ := json.Marshal(map[string]any{
-		"endpoint": b.Endpoint, "keys": b.keys.public(), "key": b.key, "url": "https://app.example/#room={room}",
+		"endpoint": b.Endpoint, "keys": b.keys.public(), "vapid": b.key, "url": "https://app.example/#room={room}",
 	})
 	return string(token)
 }

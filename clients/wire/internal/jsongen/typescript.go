@@ -81,6 +81,7 @@ var always = map[string]string{
 	"SendReply":          "at",
 	"SessionRevokedPush": "reason",
 	"TypingPush":         "user",
+	"WebpushKeyReply":    "key",
 }
 
 const (

@@ -1,0 +1,21 @@
+package row
+
+import "crypto/ecdh"
+
+// PushCursorKey is the key of the cursor of a push service.
+func PushCursorKey(service string) []byte { return append([]byte{kindPushCursor}, service...) }
+
+// VAPIDKey is the key of the row with the cluster's private key for Web Push.
+func VAPIDKey() []byte { return []byte{kindVAPID} }
+
+// EncodeVAPID is the value of that row.
+func EncodeVAPID(key *ecdh.PrivateKey) []byte { return append([]byte{version}, key.Bytes()...) }
+
+// DecodeVAPID reads it.
+func DecodeVAPID(v []byte) (*ecdh.PrivateKey, error) {
+	b, err := open(v)
+	if err != nil {
+		return nil, err
+	}
+	return ecdh.P256().NewPrivateKey(b)
+}

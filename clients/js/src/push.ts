@@ -1,0 +1,209 @@
+import { MusterError, asError } from "./error.js";
+import { hidden } from "./page.js";
+import { backoff } from "./retry.js";
+import type { Session } from "./session.js";
+import type { Store } from "./storage.js";
+
+/** Whether this browser gets the user's pushes. `denied`: the user has forbidden it, and is not asked again. */
+export type PushState = "unsupported" | "denied" | "off" | "on";
+
+/** See docs/webpush.md. */
+export interface PushOptions {
+  /**
+   * Where the page's origin serves muster-sw.js, or the ServiceWorkerRegistration of a worker that imports it. Default:
+   * /muster-sw.js.
+   */
+  worker?: string | { scope: string } | Promise<{ scope: string }>;
+  /** What a tap on a notification opens, with `{room}` for the room. Default: this page. */
+  url?: string;
+}
+
+/** What a notification is about. */
+export interface Notified {
+  /** Missing: an entry of the outbox. */
+  room?: string;
+  offset: number;
+  from?: string;
+  mention?: boolean;
+  /** In that room. */
+  unread: number;
+}
+
+/** @internal Who a {@link Push} works for. */
+export interface PushOwner {
+  user(): string;
+  changed(state: PushState): void;
+  tapped(about: Notified): void;
+  error(error: unknown): void;
+}
+
+const CONFIRM_MS = 24 * 3_600_000; // the server drops what nobody has confirmed for long
+const SUBSCRIBER = "push"; // the user who wants pushes in this browser
+
+const supported = (): boolean =>
+  !!globalThis.navigator?.serviceWorker && "PushManager" in globalThis && "Notification" in globalThis;
+
+/** Notifications by Web Push. A browser has one subscription for all its tabs, and that is one user's. */
+export class Push {
+  #options: PushOptions | undefined;
+  #session: Session;
+  #store: Store;
+  #owner: PushOwner;
+  #worker: Promise<ServiceWorkerRegistration> | undefined;
+  #turn: Promise<unknown> = Promise.resolve();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #told: PushState = "off";
+
+  /** @internal @param store is shared by the tabs */
+  constructor(options: PushOptions | undefined, session: Session, store: Store, owner: PushOwner) {
+    this.#options = supported() ? options : undefined;
+    this.#session = session;
+    this.#store = store;
+    this.#owner = owner;
+    this.#told = this.state;
+  }
+
+  /** `unsupported` also without the option `push`, and on an iPhone unless the page is on the home screen. */
+  get state(): PushState {
+    if (!this.#options) return "unsupported";
+    if (Notification.permission === "denied") return "denied";
+    const wanted = this.#store.getItem(SUBSCRIBER) === this.#owner.user();
+    return wanted && Notification.permission === "granted" ? "on" : "off";
+  }
+
+  /** Asks the user for permission, and subscribes. Call it in a click or tap, before anything is awaited. */
+  async subscribe(): Promise<void> {
+    if (!this.#options) throw new MusterError({ name: "UNSUPPORTED", message: "no option push, or no Web Push here" });
+    if ((await Notification.requestPermission()) !== "granted") {
+      this.#tell();
+      throw new MusterError({ name: "NOT_ALLOWED", message: "the user has not allowed notifications" });
+    }
+    await this.#session.up();
+    await this.#alone(() => this.#register());
+    this.#confirmIn(CONFIRM_MS);
+  }
+
+  /** Ends pushes to this browser. It needs no connection. */
+  async unsubscribe(): Promise<void> {
+    if (!this.#options) return;
+    await this.#alone(() => this.#end());
+    // If this is not heard, the push service tells the server with the next push.
+    this.#session.conn?.call("device", {}).catch(() => {});
+  }
+
+  /** @internal Who signs out leaves no messages ringing for the next user of the browser. */
+  bye(): void {
+    if (this.state !== "on") return;
+    this.#session.conn?.send({ device: {} });
+    this.#alone(() => this.#end()).catch((error) => this.#owner.error(error));
+  }
+
+  /** @internal */
+  listen(signal: AbortSignal): void {
+    if (!this.#options) return;
+    const tapped = ({ data }: MessageEvent) => data?.muster && this.#owner.tapped(data.muster);
+    navigator.serviceWorker.addEventListener("message", tapped, { signal });
+    navigator.serviceWorker.startMessages();
+    signal.addEventListener("abort", () => clearTimeout(this.#timer), { once: true });
+    this.seen();
+  }
+
+  /** @internal The page may be seen now: what notifications say it shows better. */
+  seen(): void {
+    if (!this.#options || hidden()) return;
+    this.#tell(); // another tab or the browser's settings may have changed it
+    if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
+  }
+
+  /** @internal Browsers drop subscriptions and servers change keys without a word, so each connect compares. */
+  confirm(failures = 0): void {
+    if (!this.#options || !this.#session.conn) return;
+    this.#confirmIn(CONFIRM_MS);
+    this.#alone(async () => {
+      const subscriber = this.#store.getItem(SUBSCRIBER);
+      if (!subscriber) return;
+      if (subscriber !== this.#owner.user()) await this.#end(); // the browser has changed hands
+      else if (Notification.permission === "granted") await this.#register();
+    }).catch((error: MusterError) => {
+      if (error.retryable) this.#confirmIn(backoff(failures, error.retryAfterMs), failures + 1);
+      else this.#owner.error(error);
+    });
+  }
+
+  #confirmIn(ms: number, failures = 0): void {
+    clearTimeout(this.#timer);
+    if (this.#session.begun) this.#timer = setTimeout(() => this.confirm(failures), ms);
+  }
+
+  async #register(): Promise<void> {
+    const user = this.#owner.user();
+    const { key: vapid } = await this.#session.call("webpush.key", {});
+    const key = Uint8Array.from(atob(vapid.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
+    const { pushManager } = await this.#registration();
+    let subscription = await pushManager.getSubscription();
+    const madeWith = String(new Uint8Array(subscription?.options.applicationServerKey ?? new ArrayBuffer(0)));
+    if (subscription && madeWith !== String(key)) {
+      await subscription.unsubscribe(); // or the browser refuses the other key
+      subscription = null;
+    }
+    subscription ??= await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
+    if (user !== this.#owner.user()) return; // who has come meanwhile has not asked for it
+    const { endpoint, keys } = subscription.toJSON();
+    const token = JSON.stringify({ endpoint, keys, vapid, url: this.#url() });
+    await this.#session.call("device", { provider: "webpush", token });
+    this.#store.setItem(SUBSCRIBER, user);
+  }
+
+  /** With the subscription ends what still waits for it at the push service. */
+  async #end(): Promise<void> {
+    const subscription = await (await this.#registration()).pushManager.getSubscription();
+    await subscription?.unsubscribe();
+    this.#store.removeItem(SUBSCRIBER);
+    await this.#closeShown();
+  }
+
+  async #closeShown(): Promise<void> {
+    for (const n of await (await this.#registration()).getNotifications()) if (n.tag.startsWith("muster:")) n.close();
+    await navigator.clearAppBadge?.().catch(() => {});
+  }
+
+  #url(): string {
+    const { href } = new URL(this.#options?.url ?? location.pathname, location.href);
+    return href.replace("%7Broom%7D", "{room}");
+  }
+
+  #registration(): Promise<ServiceWorkerRegistration> {
+    this.#worker ??= activeWorker(this.#options?.worker ?? "/muster-sw.js").catch((error) => {
+      this.#worker = undefined;
+      throw error;
+    });
+    return this.#worker;
+  }
+
+  /** One change at a time, over all tabs: or one would register what another has just ended. */
+  #alone(change: () => Promise<void>): Promise<void> {
+    const done = this.#turn.then(() => (navigator.locks ? navigator.locks.request("muster.push", change) : change()));
+    this.#turn = done.catch(() => {});
+    return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#tell());
+  }
+
+  #tell(): void {
+    if (this.#told !== this.state) this.#owner.changed((this.#told = this.state));
+  }
+}
+
+const failure = (error: unknown): MusterError =>
+  error instanceof MusterError ? error : new MusterError({ name: "PUSH_FAILED", message: asError(error).message });
+
+/** A scope of its own leaves the application's service worker in its place; only an active worker can subscribe. */
+async function activeWorker(worker: NonNullable<PushOptions["worker"]>): Promise<ServiceWorkerRegistration> {
+  const registration = (await (typeof worker === "string"
+    ? navigator.serviceWorker.register(worker, { scope: new URL("muster-push/", new URL(worker, location.href)).href })
+    : worker)) as ServiceWorkerRegistration;
+  while (!registration.active) {
+    const coming = registration.installing ?? registration.waiting;
+    if (!coming || coming.state === "redundant") throw new Error("the service worker could not be installed");
+    await new Promise((changed) => coming.addEventListener("statechange", changed, { once: true }));
+  }
+  return registration;
+}

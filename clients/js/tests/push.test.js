@@ -1,0 +1,262 @@
+// Web Push: the subscription of a browser, and the service worker.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { runInNewContext } from "node:vm";
+import { Socket, Store, client, page, pass, turn, up, welcome } from "./harness.js";
+
+const KEY = Buffer.alloc(65, 0xfb).toString("base64url");
+const OTHER_KEY = Buffer.alloc(65, 0xff).toString("base64url");
+const DAY = 24 * 3_600_000;
+
+/** A browser with the Push API: its rules for keys, permission and workers that are not active yet. */
+function browser(t) {
+  const b = { permission: "default", answer: "granted", subscription: null, made: 0, shown: [], registered: [] };
+  const installing = new EventTarget();
+  const registration = {
+    installing,
+    getNotifications: async () => [...b.shown],
+    pushManager: {
+      getSubscription: async () => b.subscription,
+      async subscribe({ userVisibleOnly, applicationServerKey }) {
+        if (b.broken) throw new DOMException("push service error", "AbortError");
+        assert.ok(userVisibleOnly && registration.active && !b.subscription && b.permission === "granted");
+        const endpoint = `https://push.example/${++b.made}`;
+        return (b.subscription = {
+          options: { applicationServerKey: applicationServerKey.buffer },
+          toJSON: () => ({ endpoint, keys: { p256dh: "p", auth: "a" } }),
+          unsubscribe: async () => (b.subscription = null),
+        });
+      },
+    },
+  };
+  b.worker = Object.assign(new EventTarget(), {
+    startMessages() {},
+    async register(url, { scope }) {
+      b.registered.push([url, scope]);
+      void turn().then(() => ((registration.active = {}), installing.dispatchEvent(new Event("statechange"))));
+      return registration;
+    },
+  });
+  b.show = (tag) => b.shown.push({ tag, close: () => (b.shown = b.shown.filter((n) => n.tag !== tag)) });
+  const globals = {
+    navigator: { serviceWorker: b.worker },
+    location: new URL("https://app.example/chat?secret=1#old"),
+    localStorage: new Store(),
+    PushManager: {},
+    Notification: {
+      get permission() {
+        return b.permission;
+      },
+      requestPermission: async () => (b.permission = b.answer),
+    },
+  };
+  for (const [name, value] of Object.entries(globals)) {
+    const was = Object.getOwnPropertyDescriptor(globalThis, name);
+    Object.defineProperty(globalThis, name, { value, configurable: true });
+    t.after(() => (was ? Object.defineProperty(globalThis, name, was) : delete globalThis[name]));
+  }
+  return Object.assign(b, { visible: page(t).show });
+}
+
+/** Answers what a socket is asked about push, and returns the tokens that it has registered since the last time. */
+async function serve(socket, key = KEY) {
+  const tokens = [];
+  for (let i = 0; i < 6; i++) {
+    await turn();
+    for (const c of socket.sent.filter((c) => !c.served && (c.device || c["webpush.key"]))) {
+      c.served = true;
+      if (c.device) tokens.push(c.device.token && JSON.parse(c.device.token));
+      socket.say(c.device ? { id: c.id, device: {} } : { id: c.id, "webpush.key": { key } });
+    }
+  }
+  return tokens;
+}
+
+/** Opens a tab, and returns what it registers by itself. */
+async function tab({ key = KEY, user = "alice", push = {} } = {}) {
+  const m = client({ push });
+  const socket = await up(m, { user, ping_ms: 3 * DAY });
+  return { m, socket, tokens: await serve(socket, key) };
+}
+
+async function subscribed(options) {
+  const { m, socket } = await tab(options);
+  const done = m.push.subscribe();
+  const tokens = await serve(socket);
+  await done;
+  return { m, socket, tokens };
+}
+
+const endpoints = ({ tokens }) => tokens.map((token) => token.endpoint.slice(-1));
+
+test("nothing is asked or registered until the user wants pushes", async (t) => {
+  const b = browser(t);
+  const { m, socket } = await tab();
+  assert.deepEqual([m.push.state, b.permission, b.registered, socket.sent.length], ["off", "default", [], 1]);
+});
+
+test("subscribe asks within the tap, and registers the subscription with its key", async (t) => {
+  const b = browser(t);
+  const { m, socket } = await tab({ push: { url: "/rooms/{room}" } });
+  const states = [];
+  m.addEventListener("push", (e) => states.push(e.detail.state));
+  const done = m.push.subscribe();
+  assert.equal(b.permission, "granted");
+  const keys = { p256dh: "p", auth: "a" };
+  assert.deepEqual(await serve(socket), [
+    { endpoint: "https://push.example/1", keys, vapid: KEY, url: "https://app.example/rooms/{room}" },
+  ]);
+  await done;
+  assert.deepEqual(states, ["on"]);
+  assert.equal(Buffer.from(b.subscription.options.applicationServerKey).toString("base64url"), KEY);
+  assert.deepEqual(b.registered, [["/muster-sw.js", "https://app.example/muster-push/"]]);
+});
+
+test("subscribe says why it cannot", async (t) => {
+  await assert.rejects(client({ push: {} }).push.subscribe(), { name: "UNSUPPORTED" });
+  const b = browser(t);
+  const { m, socket } = await tab();
+  b.answer = "denied";
+  await assert.rejects(m.push.subscribe(), { name: "NOT_ALLOWED" });
+  assert.equal(m.push.state, "denied");
+  Object.assign(b, { answer: "granted", broken: true });
+  await Promise.all([assert.rejects(m.push.subscribe(), { name: "PUSH_FAILED" }), serve(socket)]);
+  assert.equal(m.push.state, "off");
+});
+
+test("each start and each day confirm the subscription", async (t) => {
+  browser(t);
+  const { m, tokens } = await subscribed();
+  assert.equal(tokens[0].url, "https://app.example/chat");
+  m.close();
+  const next = await tab();
+  assert.deepEqual([next.m.push.state, next.tokens], ["on", tokens]);
+  await pass(DAY - 1);
+  assert.deepEqual(await serve(next.socket), []);
+  await pass(1);
+  assert.deepEqual(await serve(next.socket), tokens);
+});
+
+test("it subscribes again when the server has another key, or the browser has dropped the subscription", async (t) => {
+  const b = browser(t);
+  await subscribed();
+  const changed = await tab({ key: OTHER_KEY });
+  assert.deepEqual([endpoints(changed), changed.tokens[0].vapid], [["2"], OTHER_KEY]);
+  b.subscription = null;
+  assert.deepEqual(endpoints(await tab({ key: OTHER_KEY })), ["3"]);
+});
+
+test("a confirmation that fails for now is tried again, and one that is refused is told", async (t) => {
+  browser(t);
+  (await subscribed()).m.close();
+  const m = client({ push: {} });
+  const socket = await up(m);
+  const refuse = async (error) => {
+    await turn();
+    const c = Object.assign(socket.of("webpush.key").at(-1), { served: true });
+    socket.say({ id: c.id, error });
+    await turn();
+  };
+  await refuse({ code: 112, name: "NOT_READY", retryable: true, retry_after_ms: 1_000 });
+  await pass(1_000);
+  assert.deepEqual([(await serve(socket)).length, m.events("error")], [1, []]);
+  socket.break();
+  await pass(1_000);
+  const next = await welcome(Socket.all.at(-1));
+  await turn();
+  next.say({ id: next.of("webpush.key")[0].id, error: { code: 108, name: "NOT_AVAILABLE" } });
+  await turn();
+  assert.deepEqual(m.events("error").map((e) => e.name), ["NOT_AVAILABLE"]);
+});
+
+test("another user of the browser ends the subscription, and gets none unasked", async (t) => {
+  const b = browser(t);
+  (await subscribed()).m.close();
+  const bob = await tab({ user: "bob" });
+  assert.deepEqual([bob.m.push.state, bob.tokens, b.subscription], ["off", [], null]);
+});
+
+for (const [name, end] of Object.entries({ unsubscribe: (m) => m.push.unsubscribe(), bye: (m) => m.bye() })) {
+  test(`${name} ends it in browser and server, and it does not come back`, async (t) => {
+    const b = browser(t);
+    const { m, socket } = await subscribed();
+    b.show("muster:team:a");
+    await end(m);
+    assert.deepEqual([await serve(socket), b.subscription, b.shown, m.push.state], [[undefined], null, [], "off"]);
+    assert.deepEqual((await tab()).tokens, []);
+  });
+}
+
+test("Muster's notifications are closed when the page is seen", async (t) => {
+  const b = browser(t);
+  (await subscribed()).m.close();
+  const tags = async () => (await turn(), b.shown.map((n) => n.tag));
+  b.shown = [];
+  const ring = () => b.shown.push({ tag: "muster:a", close: () => (b.shown = b.shown.slice(0, 1)) });
+  b.shown.push({ tag: "the application's", close: assert.fail });
+  ring();
+  await tab();
+  assert.deepEqual(await tags(), ["the application's"]);
+  ring();
+  b.visible(false);
+  assert.equal((await tags()).length, 2);
+  b.visible(true);
+  assert.deepEqual(await tags(), ["the application's"]);
+});
+
+/** Runs muster-sw.js, with pages that are open. */
+function worker(...urls) {
+  const w = { shown: [], opened: [], focused: [], told: [] };
+  const listeners = {};
+  const pages = urls.map((url) => ({
+    url,
+    visibilityState: "visible",
+    focus: async () => w.focused.push(url),
+    postMessage: (data) => w.told.push(structuredClone(data)),
+  }));
+  const self = {
+    location: new URL("https://app.example/muster-sw.js"),
+    navigator: { setAppBadge: async (n) => (w.badge = n) },
+    addEventListener: (type, f) => (listeners[type] = f),
+    clients: { matchAll: async () => pages, openWindow: async (url) => w.opened.push(url) },
+    registration: {
+      getNotifications: async ({ tag }) => w.shown.filter((n) => n.tag === tag).slice(-1),
+      showNotification: async (title, options) => w.shown.push({ title, ...options, close() {} }),
+    },
+  };
+  runInNewContext(readFileSync(new URL("../muster-sw.js", import.meta.url), "utf8"), { self, URL });
+  const fire = (type, event) => new Promise((waitUntil) => listeners[type]({ ...event, waitUntil }));
+  w.push = (offset) => {
+    const about = { room: "team:a", offset, unread: 1 };
+    const notification = { title: "ann", body: "hi", tag: "muster:team:a", navigate: "/chat#team:a", data: about };
+    return fire("push", { data: { json: () => ({ web_push: 8030, notification, app_badge: 7 }) } });
+  };
+  w.tap = () => fire("notificationclick", { notification: w.shown.at(-1) });
+  return w;
+}
+
+test("the worker shows each push though a page is visible, and rings once for one that comes twice", async () => {
+  const w = worker("https://app.example/chat");
+  for (const offset of [4, 4, 5]) await w.push(offset);
+  assert.deepEqual(w.shown.map((n) => [n.title, n.body, n.renotify]), [true, false, true].map((r) => ["ann", "hi", r]));
+  assert.equal(w.badge, 7);
+});
+
+test("a tap goes to the page if it is open, and else opens it", async (t) => {
+  const closed = worker("https://app.example/shop");
+  await closed.push(4);
+  await closed.tap();
+  assert.deepEqual([closed.opened, closed.focused], [["https://app.example/chat#team:a"], []]);
+  const open = worker("https://app.example/shop", "https://app.example/chat#other");
+  await open.push(4);
+  await open.tap();
+  assert.deepEqual([open.opened, open.focused], [[], ["https://app.example/chat#other"]]);
+
+  const b = browser(t);
+  const { m } = await tab();
+  const tapped = [];
+  m.addEventListener("notification", (e) => tapped.push(e.detail));
+  b.worker.dispatchEvent(new MessageEvent("message", { data: open.told[0] }));
+  assert.deepEqual(tapped, [{ room: "team:a", offset: 4, unread: 1 }]);
+});

@@ -1,0 +1,28 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"muster/clients/wire"
+	"muster/edge/request"
+)
+
+type webPushKeyReply = reply[wire.WebpushKeyReply, *wire.WebpushKeyReply]
+
+func init() { operations = append(operations, (*API).webPush) }
+
+func (a *API) webPush() {
+	handle(a, huma.Operation{
+		OperationID: "webpush-key", Method: http.MethodGet, Path: "/v1/webpush/key", Tags: []string{"outbox"},
+		Summary: "The public VAPID key that browsers subscribe with",
+	}, a.webPushKey)
+}
+
+func (a *API) webPushKey(ctx context.Context, _ *struct{}) (webPushKeyReply, error) {
+	c := &wire.Command{Method: &wire.Command_WebpushKey{WebpushKey: &wire.WebpushKey{}}}
+	d, err := a.do(ctx, request.Caller{}, c)
+	return webPushKeyReply{request.Of(c).Answer(c, d).GetWebpushKey()}, err
+}

@@ -1,0 +1,115 @@
+package webpush
+
+import (
+	"cmp"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"sort"
+	"time"
+
+	rfc8291 "github.com/ergochat/webpush-go/v2"
+
+	"muster/clients/wire"
+)
+
+const (
+	maxBody  = 4096 // what every service must take
+	overhead = 103  // of a body: header, delimiter, tag
+	maxText  = maxBody - overhead
+	padTo    = 256 // the length of a body says little of that of the preview
+)
+
+// push is one event for one subscription.
+type push struct {
+	*wire.PushEvent
+	to        *subscription
+	id        string
+	app, user string
+	expires   time.Time
+}
+
+// topic lets a push take the place of one that still waits at the service, which cannot guess the room from it.
+func (p *push) topic() string {
+	h := hmac.New(sha256.New, p.to.Keys.Auth[:])
+	h.Write([]byte(p.CollapseKey))
+	return base64.RawURLEncoding.EncodeToString(h.Sum(nil)[:24])
+}
+
+func (p *push) urgency() string {
+	switch p.Class {
+	case "critical":
+		return "high"
+	case "presence":
+		return "low"
+	}
+	return "normal"
+}
+
+// payload is a declarative push message of the Push API, which some browsers show without a service worker.
+type payload struct {
+	WebPush      int          `json:"web_push"`
+	Notification notification `json:"notification"`
+	AppBadge     uint64       `json:"app_badge"`
+}
+
+type notification struct {
+	Title    string `json:"title"`
+	Body     string `json:"body,omitempty"`
+	Navigate string `json:"navigate"`
+	Tag      string `json:"tag"`
+	Data     about  `json:"data"`
+}
+
+type about struct {
+	Room    string `json:"room,omitempty"`
+	Offset  uint64 `json:"offset"`
+	From    string `json:"from,omitempty"`
+	Mention bool   `json:"mention,omitempty"`
+	Unread  uint64 `json:"unread"`
+}
+
+// title has the count, since only the last push of a conversation is shown.
+func (p *push) title() string {
+	title := cmp.Or(p.From, p.Room, "New message")
+	if p.From != "" && p.Room != "" && !p.Direct {
+		title += " · " + p.Room
+	}
+	if p.Unread > 1 {
+		title += fmt.Sprintf(" (%d)", p.Unread)
+	}
+	return title
+}
+
+// text is the payload with as much of the preview as fits into most bytes; it is longer if none does.
+func (p *push) text(most int) []byte {
+	with := func(preview string) []byte {
+		text, _ := json.Marshal(payload{8030, notification{ // strings and numbers cannot fail
+			Title: p.title(), Body: preview, Navigate: p.to.page(p.Room), Tag: "muster:" + p.CollapseKey,
+			Data: about{p.Room, p.Offset, p.From, p.Mention, p.Unread},
+		}, p.UnreadTotal})
+		return text
+	}
+	if text := with(p.Preview); len(text) <= most {
+		return text
+	}
+	characters := []rune(p.Preview)
+	cut := func(n int) []byte { return with(string(characters[:n]) + "…") }
+	if fit := sort.Search(len(characters), func(n int) bool { return len(cut(n+1)) > most }); fit > 0 {
+		return cut(fit)
+	}
+	return with("")
+}
+
+// body is the encrypted payload; short: for a service that has found it too large.
+func (p *push) body(short bool) ([]byte, error) {
+	text := p.text(maxText)
+	size := min((len(text)+overhead+padTo-1)/padTo*padTo, maxBody)
+	if short {
+		text = p.text(len(text) / 2)
+		size = min(len(text)+overhead, maxBody)
+	}
+	return rfc8291.EncryptNotification(text, p.to.Keys, uint32(size))
+}

@@ -1,0 +1,129 @@
+//go:build !race
+
+package node_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"muster/edge/webpush/pushtest"
+	"muster/node"
+)
+
+// askAPI puts a question to the HTTP API until it is answered with 200 and a text.
+func askAPI(ctx context.Context, t *testing.T, n *node.Node, method, path, body, want string) []byte {
+	t.Helper()
+	every := time.NewTicker(50 * time.Millisecond)
+	defer every.Stop()
+	for {
+		r := must(http.NewRequestWithContext(t.Context(), method, "http://"+n.APIAddr().String()+path,
+			strings.NewReader(body)))
+		r.Header.Set("Authorization", "Bearer "+backendKey)
+		r.Header.Set("Content-Type", "application/json")
+		resp := must(http.DefaultClient.Do(r))
+		answer := must(io.ReadAll(resp.Body))
+		resp.Body.Close()
+		if resp.StatusCode == http.StatusOK && strings.Contains(string(answer), want) {
+			return answer
+		}
+		select {
+		case <-every.C:
+		case <-ctx.Done():
+			t.Errorf("%s %s: %s, want %s", method, path, answer, want)
+			return answer
+		}
+	}
+}
+
+func TestWebPushInACluster(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	service := must(pushtest.Start(t.TempDir()))
+	defer service.Close()
+	nodes := must(node.StartCluster(ctx, 3, node.Config{
+		APIKey: []string{backendKey}, WebPushSubject: "mailto:ops@app.example",
+		WebPushHosts: []string{service.Host}, WebPushCA: service.CAFile,
+	}))
+	defer nodes.Stop()
+	keys := make([]struct{ Key string }, 4*len(nodes))
+	var asking sync.WaitGroup
+	for i := range keys { // at once, while there is none yet
+		asking.Go(func() {
+			must(0, json.Unmarshal(askAPI(ctx, t, nodes[i%3], "GET", "/v1/webpush/key", "", ""), &keys[i]))
+		})
+	}
+	asking.Wait()
+	browsers := make([]*pushtest.Browser, len(keys)) // of users in shards of all nodes
+	for i, k := range keys {
+		if k != keys[0] || len(k.Key) != 87 {
+			t.Fatalf("the keys are %v", keys)
+		}
+		browsers[i] = service.Subscribe(k.Key)
+		askAPI(ctx, t, nodes[i%3], "POST", fmt.Sprintf("/v1/users/u%d/devices/tab", i),
+			fmt.Sprintf(`{"provider":"webpush","token":%q}`, browsers[i].Token()), "")
+	}
+	publish := func(i int) {
+		askAPI(ctx, t, nodes[1], "POST", "/v1/publish",
+			fmt.Sprintf(`{"users":["u%d"],"client_id":%q,"body":1}`, i, newID()), "")
+	}
+	arrives := func(i int) {
+		if m, err := browsers[i].Next(ctx); err != nil || !strings.Contains(string(m.Payload), `"offset":1`) {
+			t.Fatalf("u%d: %s, %v; %v", i, m.Payload, err, service.Faults())
+		}
+	}
+
+	browsers[0].Unsubscribe()
+	askAPI(ctx, t, nodes[1], "GET", "/v1/users/u0/outbox", "", `"push":true`)
+	publish(0)
+	askAPI(ctx, t, nodes[1], "GET", "/v1/users/u0/outbox", "", `"push":false`)
+	publish(1)
+	arrives(1)
+
+	// What a node had not got rid of when it died, others send.
+	service.Refuse(func(*http.Request) (int, string) { return http.StatusServiceUnavailable, "" })
+	for i := 2; i < len(browsers); i++ {
+		publish(i)
+	}
+	askAPI(ctx, t, nodes[0], "GET", "/metrics", "", `status="503"`)
+	nodes[0].Kill()
+	service.Refuse(nil)
+	for i := 2; i < len(browsers); i++ {
+		arrives(i)
+	}
+	askAPI(ctx, t, nodes[2], "GET", "/v1/webpush/key", "", keys[0].Key)
+	if err := service.Faults(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestWebPushRefusals(t *testing.T) {
+	off := dialRaw(t, start(t, node.Config{}), "ann", "tab")
+	off.say(`{"id":2,"webpush.key":{}}`)
+	off.until(`"id":2`, "NOT_AVAILABLE")
+
+	on := dialRaw(t, start(t, node.Config{WebPushSubject: "https://app.example"}), "ann", "tab")
+	token := pushtest.New("other.example").Subscribe("key").Token()
+	on.say(fmt.Sprintf(`{"id":2,"device":{"provider":"webpush","token":%q}}`, token))
+	on.until(`"id":2`, "BAD_REQUEST", "no push service")
+	on.say(`{"id":3,"device":{"provider":"webpush","token":"the application sends by itself"}}`)
+	on.until(`"id":3,"device"`)
+
+	const subject = "https://app.example"
+	for want, cfg := range map[string]node.Config{
+		"is no contact":        {WebPushSubject: "ops@app.example"},
+		"need webpush-subject": {WebPushHosts: []string{"push.example"}},
+		"is no host":           {WebPushSubject: subject, WebPushHosts: []string{"https://push.example"}},
+		"holds no certificate": {WebPushSubject: subject, WebPushCA: "doc.go"},
+	} {
+		if _, err := node.Start(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
