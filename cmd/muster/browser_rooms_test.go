@@ -25,7 +25,7 @@ type way struct {
 	edges []*node.Node
 	mu    sync.Mutex
 	cut   bool
-	conns []net.Conn
+	conns []*fading
 }
 
 func (w *way) dial(ctx context.Context, _, _ string) (conn net.Conn, err error) {
@@ -36,8 +36,9 @@ func (w *way) dial(ctx context.Context, _, _ string) (conn net.Conn, err error) 
 	}
 	for _, n := range w.edges {
 		if conn, err = new(net.Dialer).DialContext(ctx, "tcp", n.Addr().String()); err == nil {
-			w.conns = append(w.conns, conn)
-			return conn, nil
+			f := &fading{Conn: conn}
+			w.conns = append(w.conns, f)
+			return f, nil
 		}
 	}
 	return nil, err
@@ -54,8 +55,8 @@ func (w *way) offline(cut bool) {
 	w.conns = nil
 }
 
-// device opens a page that is in a room, on a way to the cluster.
-func (b *browser) device(t *testing.T, w *way, token, room string) *tab {
+// behind opens an empty page on a way to the cluster.
+func (b *browser) behind(t *testing.T, w *way) *tab {
 	t.Helper()
 	pages := http.NewServeMux()
 	pages.HandleFunc("/{$}", func(w http.ResponseWriter, _ *http.Request) {
@@ -82,7 +83,13 @@ func (b *browser) device(t *testing.T, w *way, token, room string) *tab {
 	go func() { _ = server.Serve(l) }()
 	t.Cleanup(func() { server.Close() })
 	own := &browser{root: b.root, server: &demoServer{t: t, address: l.Addr().String(), process: &process{}}}
-	page := own.open(t, "/")
+	return own.open(t, "/")
+}
+
+// device opens a page that is in a room.
+func (b *browser) device(t *testing.T, w *way, token, room string) *tab {
+	t.Helper()
+	page := b.behind(t, w)
 	page.do(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`void import("/muster.js").then(({ Muster }) => {
 		window.muster = new Muster({ token: () => %q });
 		window.told = [];
