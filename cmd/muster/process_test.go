@@ -261,7 +261,7 @@ func TestWatchPrintsOneLinePerChange(t *testing.T) {
 // The benchmark runs against this binary's own server, and its lines can be read.
 func TestBenchRuns(t *testing.T) {
 	cores := map[string]string{"cluster": "4"} // one core joins
-	for _, scenario := range []string{"watch", "churn", "send", "groups", "offline", "across", "cluster"} {
+	for _, scenario := range []string{"watch", "churn", "send", "groups", "offline", "across", "cluster", "crowd"} {
 		p := spawn(t, "bench", scenario, "--conns", "100", "--duration", "1s", "--json", "--cores", cmp.Or(cores[scenario], "0"))
 		if code := p.exitWithin(4 * time.Minute); code != 0 {
 			t.Fatalf("%s: exit code %d: %.3000q", scenario, code, p.lines)
