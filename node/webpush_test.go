@@ -17,8 +17,8 @@ import (
 	"muster/node"
 )
 
-// askAPI puts a question to the HTTP API until it is answered with 200 and a text.
-func askAPI(ctx context.Context, t *testing.T, n *node.Node, method, path, body, want string) []byte {
+// awaitAPI puts a question to the HTTP API until it is answered with 200 and a text.
+func awaitAPI(ctx context.Context, t *testing.T, n *node.Node, method, path, body, want string) []byte {
 	t.Helper()
 	every := time.NewTicker(50 * time.Millisecond)
 	defer every.Stop()
@@ -56,7 +56,7 @@ func TestWebPushInACluster(t *testing.T) {
 	var asking sync.WaitGroup
 	for i := range keys { // at once, while there is none yet
 		asking.Go(func() {
-			must(0, json.Unmarshal(askAPI(ctx, t, nodes[i%3], "GET", "/v1/webpush/key", "", ""), &keys[i]))
+			must(0, json.Unmarshal(awaitAPI(ctx, t, nodes[i%3], "GET", "/v1/webpush/key", "", ""), &keys[i]))
 		})
 	}
 	asking.Wait()
@@ -66,11 +66,11 @@ func TestWebPushInACluster(t *testing.T) {
 			t.Fatalf("the keys are %v", keys)
 		}
 		browsers[i] = service.Subscribe(k.Key)
-		askAPI(ctx, t, nodes[i%3], "POST", fmt.Sprintf("/v1/users/u%d/devices/tab", i),
+		awaitAPI(ctx, t, nodes[i%3], "POST", fmt.Sprintf("/v1/users/u%d/devices/tab", i),
 			fmt.Sprintf(`{"provider":"webpush","token":%q}`, browsers[i].Token()), "")
 	}
 	publish := func(i int) {
-		askAPI(ctx, t, nodes[1], "POST", "/v1/publish",
+		awaitAPI(ctx, t, nodes[1], "POST", "/v1/publish",
 			fmt.Sprintf(`{"users":["u%d"],"client_id":%q,"body":1}`, i, newID()), "")
 	}
 	arrives := func(i int) {
@@ -80,9 +80,9 @@ func TestWebPushInACluster(t *testing.T) {
 	}
 
 	browsers[0].Unsubscribe()
-	askAPI(ctx, t, nodes[1], "GET", "/v1/users/u0/outbox", "", `"push":true`)
+	awaitAPI(ctx, t, nodes[1], "GET", "/v1/users/u0/outbox", "", `"push":true`)
 	publish(0)
-	askAPI(ctx, t, nodes[1], "GET", "/v1/users/u0/outbox", "", `"push":false`)
+	awaitAPI(ctx, t, nodes[1], "GET", "/v1/users/u0/outbox", "", `"push":false`)
 	publish(1)
 	arrives(1)
 
@@ -91,13 +91,13 @@ func TestWebPushInACluster(t *testing.T) {
 	for i := 2; i < len(browsers); i++ {
 		publish(i)
 	}
-	askAPI(ctx, t, nodes[0], "GET", "/metrics", "", `status="503"`)
+	awaitAPI(ctx, t, nodes[0], "GET", "/metrics", "", `status="503"`)
 	nodes[0].Kill()
 	service.Refuse(nil)
 	for i := 2; i < len(browsers); i++ {
 		arrives(i)
 	}
-	askAPI(ctx, t, nodes[2], "GET", "/v1/webpush/key", "", keys[0].Key)
+	awaitAPI(ctx, t, nodes[2], "GET", "/v1/webpush/key", "", keys[0].Key)
 	if err := service.Faults(); err != nil {
 		t.Fatal(err)
 	}
