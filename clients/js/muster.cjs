@@ -406,6 +406,12 @@ var Conversations = class {
 		this.#list ??= Object.freeze([...this.#rows.values()].flatMap((r) => r.shown ?? []).sort((a, b) => b.at - a.at || (a.room < b.room ? -1 : 1)));
 		return this.#list;
 	}
+	userOf(room) {
+		return this.#rows.get(room)?.shown?.user;
+	}
+	roomOf(user) {
+		return this.list.find((c) => c.user === user)?.room ?? "";
+	}
 	#changed() {
 		this.#list = void 0;
 		if (this.#telling) return;
@@ -1338,10 +1344,13 @@ var Receipts = class {
 			if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
 		});
 	}
-	clear() {
+	end() {
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 		this.#owed.clear();
+	}
+	clear() {
+		this.end();
 		this.#rooms.clear();
 	}
 };
@@ -1378,11 +1387,12 @@ const NEW_ID_MS = {
 	old: 432e5,
 	ahead: 3e5
 };
+const queueOf = ({ room, user }) => user ? `\n${user}` : room;
 var Sending = class {
 	#session;
 	#store;
 	#on;
-	#rooms = /* @__PURE__ */ new Map();
+	#queues = /* @__PURE__ */ new Map();
 	#running = /* @__PURE__ */ new Set();
 	#user = "";
 	#timer;
@@ -1404,7 +1414,7 @@ var Sending = class {
 				reject
 			});
 			if (before) this.#remove(before);
-			const now = !!this.#session.conn && !this.#rooms.has(send.room);
+			const now = !!this.#session.conn && !this.#queues.has(queueOf(send));
 			const unsent = {
 				user: this.#user,
 				device: this.#on.device(),
@@ -1417,8 +1427,8 @@ var Sending = class {
 				reject
 			});
 			if (this.#user) this.#write([...this.#stored(), unsent]);
-			this.#on.show(send.room);
-			this.#run(send.room);
+			this.#on.show(send);
+			this.#run(queueOf(send));
 		});
 	}
 	cancel(message) {
@@ -1430,18 +1440,19 @@ var Sending = class {
 			name: "CANCELLED",
 			message: "the message was taken back"
 		}));
-		this.#on.show(message.room);
+		this.#on.show(message);
 	}
-	after(room, entries, last) {
-		const items = this.#rooms.get(room);
-		if (!items?.length) return [];
+	after(place, entries = [], last = 0) {
+		const queues = place.user ? [place.room, queueOf(place)] : [place.room];
+		const items = () => queues.flatMap((queue) => this.#queues.get(queue) ?? []);
+		if (!items().length) return [];
 		const there = new Set(entries.map((m) => m.client_id));
-		for (const item of [...items]) if (item.message.offset !== void 0 && item.message.offset <= last) this.#remove(item);
-		return items.map((i) => i.message).filter((m) => !there.has(m.client_id));
+		for (const item of items()) if (item.message.offset !== void 0 && item.message.offset <= last) this.#remove(item);
+		return items().map((i) => i.message).filter((m) => !there.has(m.client_id));
 	}
 	start(user) {
 		this.#user = user;
-		for (const item of [...this.#rooms.values()].flat()) if (!item.unsent.user) {
+		for (const item of this.#all()) if (!item.unsent.user) {
 			item.unsent.user = user;
 			item.message = {
 				...item.message,
@@ -1454,7 +1465,7 @@ var Sending = class {
 				name: "CLOSED",
 				message: "another user is connected"
 			}));
-			this.#on.show(item.message.room);
+			this.#on.show(item.message);
 		}
 		this.#restore(true);
 		clearTimeout(this.#timer);
@@ -1467,13 +1478,16 @@ var Sending = class {
 			name: "CLOSED",
 			message: "the client was closed: the message waits for the next connect"
 		});
-		for (const item of [...this.#rooms.values()].flat()) for (const { reject } of item.callers.splice(0)) reject(error);
+		for (const item of this.#all()) for (const { reject } of item.callers.splice(0)) reject(error);
 	}
 	clear() {
-		for (const { message } of [...this.#rooms.values()].flat()) this.cancel(message);
+		for (const { message } of this.#all()) this.cancel(message);
 	}
-	#find({ room, client_id }) {
-		return this.#rooms.get(room)?.find((i) => i.message.client_id === client_id);
+	#all() {
+		return [...this.#queues.values()].flat();
+	}
+	#find(of) {
+		return this.#queues.get(queueOf(of))?.find((i) => i.message.client_id === of.client_id);
 	}
 	#add(unsent, first = false) {
 		const { send, at, user } = unsent;
@@ -1488,27 +1502,27 @@ var Sending = class {
 			callers: [],
 			abort: new AbortController()
 		};
-		const items = this.#rooms.get(send.room) ?? [];
-		this.#rooms.set(send.room, items);
+		const items = this.#queues.get(queueOf(send)) ?? [];
+		this.#queues.set(queueOf(send), items);
 		if (first) items.unshift(item);
 		else items.push(item);
 		return item;
 	}
 	#remove(item) {
-		const items = this.#rooms.get(item.message.room) ?? [];
+		const items = this.#queues.get(queueOf(item.message)) ?? [];
 		items.splice(items.indexOf(item), 1);
-		if (!items.length) this.#rooms.delete(item.message.room);
+		if (!items.length) this.#queues.delete(queueOf(item.message));
 	}
 	#stop(item, error) {
 		item.abort.abort(error);
 		for (const { reject } of item.callers.splice(0)) reject(error);
 	}
-	async #run(room) {
-		if (!this.#user || this.#running.has(room)) return;
-		this.#running.add(room);
-		const next = () => this.#rooms.get(room)?.find((i) => i.message.state === "sending");
+	async #run(queue) {
+		if (!this.#user || this.#running.has(queue)) return;
+		this.#running.add(queue);
+		const next = () => this.#queues.get(queue)?.find((i) => i.message.state === "sending");
 		for (let item; this.#user && (item = next());) await this.#deliver(item);
-		this.#running.delete(room);
+		this.#running.delete(queue);
 	}
 	async #deliver(item) {
 		const { signal } = item.abort;
@@ -1555,15 +1569,15 @@ var Sending = class {
 		return unsent.send.client_id;
 	}
 	#settle(item, now) {
-		const { room } = item.message;
 		item.message = {
 			...item.message,
 			...now
 		};
 		this.#forget(item);
-		const failed = this.#rooms.get(room)?.filter((i) => i.message.state === "failed") ?? [];
+		const failed = this.#queues.get(queueOf(item.message))?.filter((i) => i.message.state === "failed") ?? [];
 		if (failed[FAILED]) this.#remove(failed[0]);
-		if (!this.#on.show(room)) this.#remove(item);
+		if (!this.#on.keeps(item.message)) this.#remove(item);
+		this.#on.show(item.message);
 	}
 	#stored() {
 		try {
@@ -1583,9 +1597,9 @@ var Sending = class {
 		const device = this.#on.device();
 		const left = this.#stored().filter((u) => u.user === this.#user && (!own || u.device === device) && !this.#find(u.send));
 		for (const unsent of own ? left.reverse() : left) this.#add(unsent, own).unsent.tried ||= !own;
-		for (const room of [...this.#rooms.keys()]) {
-			this.#on.show(room);
-			this.#run(room);
+		for (const [queue, [first]] of [...this.#queues]) {
+			if (first) this.#on.show(first.message);
+			this.#run(queue);
 		}
 	}
 };
@@ -2803,10 +2817,6 @@ var Wishes = class {
 	async older(room, read) {
 		return this.#logs.get(room)?.older(read) ?? false;
 	}
-	show(room) {
-		this.#logs.get(room)?.show();
-		return this.#logs.has(room);
-	}
 };
 function unwatchable(user, { message }) {
 	return new MusterError({
@@ -2845,9 +2855,13 @@ var Client = class {
 			if (!blank(entry)) this.emit("message", entry);
 		},
 		page: (page) => this.receipts.stands(page),
-		unsent: (...of) => this.sending.after(...of),
+		unsent: (room, ...of) => this.sending.after({
+			room,
+			user: this.conversations.userOf(room)
+		}, ...of),
 		changed: ({ id, messages }) => this.emit("messages", {
 			room: id,
+			user: this.conversations.userOf(id),
 			messages
 		}),
 		error: (error) => this.error(error)
@@ -2876,7 +2890,8 @@ var Client = class {
 		this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url);
 		this.sending = new Sending(this.session, store, {
 			device: () => this.device.tab.device,
-			show: (room) => this.wishes.show(room),
+			show: (place) => this.#show(place),
+			keeps: (m) => !!this.#entered(m) || m.state === "failed" && !!options.conversations,
 			error: (error) => this.error(error)
 		});
 		this.conversations = new Conversations(!!options.conversations, store, {
@@ -2951,6 +2966,21 @@ var Client = class {
 	}
 	emit(type, detail) {
 		this.#shown.dispatchEvent(new CustomEvent(type, { detail }));
+	}
+	messages(place) {
+		return this.#entered(place)?.messages ?? this.sending.after(place);
+	}
+	#entered({ room, user }) {
+		return this.wishes.room(user ? this.conversations.roomOf(user) : room);
+	}
+	#show(place) {
+		const room = this.#entered(place);
+		if (room) this.wishes.log(room.id)?.show();
+		else if (place.user) this.emit("messages", {
+			room: "",
+			user: place.user,
+			messages: this.messages(place)
+		});
 	}
 	#listen() {
 		this.#unlisten.abort();
@@ -3081,7 +3111,7 @@ var Client = class {
 		this.#unlisten.abort();
 		this.#outbox?.stop();
 		this.sending.end();
-		this.receipts.clear();
+		this.receipts.end();
 		this.conversations.end();
 		this.device.tab.release();
 	}
@@ -3325,6 +3355,9 @@ var Muster = class extends Target {
 		};
 		if (how.due) return once(this.#client.session, "send", message, { client_id });
 		return this.#client.sending.send(message, client_id);
+	}
+	messages(of) {
+		return this.#client.messages(place(of));
 	}
 	cancel(message) {
 		this.#client.sending.cancel(message);

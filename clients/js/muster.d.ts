@@ -153,8 +153,15 @@ declare class Muster extends Target<MusterEvents> {
     send(to: string | {
         user: string;
     }, body: unknown, { client_id, ...how }?: SendOptions): Promise<wire.SendReply>;
+    /**
+     * What there is to show of a room, or with the option `conversations` of that with a user: {@link Room#messages} if
+     * it was entered, else only what this user has written and is not stored.
+     */
+    messages(of: string | {
+        user: string;
+    }): readonly Message[];
     /** Takes back a message that is not stored yet, or forgets one that has failed. */
-    cancel(message: Pick<Message, "room" | "client_id">): void;
+    cancel(message: Pick<Message, "room" | "user" | "client_id">): void;
     /** Gives a message of this user another body. */
     edit({ room, offset }: Pick<Message, "room" | "offset">, body: unknown, how?: Pick<wire.Edit, "preview">): Promise<wire.SendReply>;
     /** Takes back what a message says. Its author can, and who moderates the room. */
@@ -410,9 +417,10 @@ interface MusterEvents {
      * each comes once and in order, also what was missed.
      */
     message: wire.RoomMessage;
-    /** What a room shows: see {@link Room#messages}. */
+    /** What a room shows: see {@link Muster#messages}. `user` is the other one of two, also while `room` is empty. */
     messages: {
         room: string;
+        user?: string | undefined;
         messages: readonly Message[];
     };
     /** The list of the user's conversations, after each change: see {@link Muster#conversations}. */
@@ -565,6 +573,8 @@ declare class Push {
 interface Message extends Omit<wire.RoomMessage, "offset"> {
     /** Its place in the log, once it is stored. */
     offset?: number;
+    /** For whom it is, if it was sent to a user: `room` is empty then, until the log has it. */
+    user?: string;
     state: "sending" | "sent" | "failed";
     /** Why it failed. */
     error?: MusterError;

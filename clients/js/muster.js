@@ -456,6 +456,14 @@ var Conversations = class {
 		this.#list ??= Object.freeze([...this.#rows.values()].flatMap((r) => r.shown ?? []).sort((a, b) => b.at - a.at || (a.room < b.room ? -1 : 1)));
 		return this.#list;
 	}
+	/** The other user of a room of two. */
+	userOf(room) {
+		return this.#rows.get(room)?.shown?.user;
+	}
+	/** The room that this user has with another; "": none is known. */
+	roomOf(user) {
+		return this.list.find((c) => c.user === user)?.room ?? "";
+	}
 	#changed() {
 		this.#list = void 0;
 		if (this.#telling) return;
@@ -1481,11 +1489,15 @@ var Receipts = class {
 			if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
 		});
 	}
-	/** The client was closed, or another user is connected. */
-	clear() {
+	/** The client was closed: it goes on to show the ticks, and the next connect says what is owed. */
+	end() {
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 		this.#owed.clear();
+	}
+	/** Another user is connected. */
+	clear() {
+		this.end();
 		this.#rooms.clear();
 	}
 };
@@ -1527,6 +1539,8 @@ const NEW_ID_MS = {
 	old: 432e5,
 	ahead: 3e5
 };
+/** The id of a room has no end of line. */
+const queueOf = ({ room, user }) => user ? `\n${user}` : room;
 /**
 * @internal
 * What this user writes into rooms, until it is stored there: in each room in order, one at a time, each once by its
@@ -1536,7 +1550,7 @@ var Sending = class {
 	#session;
 	#store;
 	#on;
-	#rooms = /* @__PURE__ */ new Map();
+	#queues = /* @__PURE__ */ new Map();
 	#running = /* @__PURE__ */ new Set();
 	#user = "";
 	#timer;
@@ -1559,7 +1573,7 @@ var Sending = class {
 				reject
 			});
 			if (before) this.#remove(before);
-			const now = !!this.#session.conn && !this.#rooms.has(send.room);
+			const now = !!this.#session.conn && !this.#queues.has(queueOf(send));
 			const unsent = {
 				user: this.#user,
 				device: this.#on.device(),
@@ -1572,8 +1586,8 @@ var Sending = class {
 				reject
 			});
 			if (this.#user) this.#write([...this.#stored(), unsent]);
-			this.#on.show(send.room);
-			this.#run(send.room);
+			this.#on.show(send);
+			this.#run(queueOf(send));
 		});
 	}
 	/** Takes back a message that is not stored yet, or forgets one that has failed. */
@@ -1586,20 +1600,21 @@ var Sending = class {
 			name: "CANCELLED",
 			message: "the message was taken back"
 		}));
-		this.#on.show(message.room);
+		this.#on.show(message);
 	}
 	/** What a room shows after the entries of its log, which was read up to an offset. */
-	after(room, entries, last) {
-		const items = this.#rooms.get(room);
-		if (!items?.length) return [];
+	after(place, entries = [], last = 0) {
+		const queues = place.user ? [place.room, queueOf(place)] : [place.room];
+		const items = () => queues.flatMap((queue) => this.#queues.get(queue) ?? []);
+		if (!items().length) return [];
 		const there = new Set(entries.map((m) => m.client_id));
-		for (const item of [...items]) if (item.message.offset !== void 0 && item.message.offset <= last) this.#remove(item);
-		return items.map((i) => i.message).filter((m) => !there.has(m.client_id));
+		for (const item of items()) if (item.message.offset !== void 0 && item.message.offset <= last) this.#remove(item);
+		return items().map((i) => i.message).filter((m) => !there.has(m.client_id));
 	}
 	/** A user is connected. Nobody sends what another one has written. */
 	start(user) {
 		this.#user = user;
-		for (const item of [...this.#rooms.values()].flat()) if (!item.unsent.user) {
+		for (const item of this.#all()) if (!item.unsent.user) {
 			item.unsent.user = user;
 			item.message = {
 				...item.message,
@@ -1612,7 +1627,7 @@ var Sending = class {
 				name: "CLOSED",
 				message: "another user is connected"
 			}));
-			this.#on.show(item.message.room);
+			this.#on.show(item.message);
 		}
 		this.#restore(true);
 		clearTimeout(this.#timer);
@@ -1626,14 +1641,17 @@ var Sending = class {
 			name: "CLOSED",
 			message: "the client was closed: the message waits for the next connect"
 		});
-		for (const item of [...this.#rooms.values()].flat()) for (const { reject } of item.callers.splice(0)) reject(error);
+		for (const item of this.#all()) for (const { reject } of item.callers.splice(0)) reject(error);
 	}
 	/** The user signs out. */
 	clear() {
-		for (const { message } of [...this.#rooms.values()].flat()) this.cancel(message);
+		for (const { message } of this.#all()) this.cancel(message);
 	}
-	#find({ room, client_id }) {
-		return this.#rooms.get(room)?.find((i) => i.message.client_id === client_id);
+	#all() {
+		return [...this.#queues.values()].flat();
+	}
+	#find(of) {
+		return this.#queues.get(queueOf(of))?.find((i) => i.message.client_id === of.client_id);
 	}
 	#add(unsent, first = false) {
 		const { send, at, user } = unsent;
@@ -1648,27 +1666,27 @@ var Sending = class {
 			callers: [],
 			abort: new AbortController()
 		};
-		const items = this.#rooms.get(send.room) ?? [];
-		this.#rooms.set(send.room, items);
+		const items = this.#queues.get(queueOf(send)) ?? [];
+		this.#queues.set(queueOf(send), items);
 		if (first) items.unshift(item);
 		else items.push(item);
 		return item;
 	}
 	#remove(item) {
-		const items = this.#rooms.get(item.message.room) ?? [];
+		const items = this.#queues.get(queueOf(item.message)) ?? [];
 		items.splice(items.indexOf(item), 1);
-		if (!items.length) this.#rooms.delete(item.message.room);
+		if (!items.length) this.#queues.delete(queueOf(item.message));
 	}
 	#stop(item, error) {
 		item.abort.abort(error);
 		for (const { reject } of item.callers.splice(0)) reject(error);
 	}
-	async #run(room) {
-		if (!this.#user || this.#running.has(room)) return;
-		this.#running.add(room);
-		const next = () => this.#rooms.get(room)?.find((i) => i.message.state === "sending");
+	async #run(queue) {
+		if (!this.#user || this.#running.has(queue)) return;
+		this.#running.add(queue);
+		const next = () => this.#queues.get(queue)?.find((i) => i.message.state === "sending");
 		for (let item; this.#user && (item = next());) await this.#deliver(item);
-		this.#running.delete(room);
+		this.#running.delete(queue);
 	}
 	async #deliver(item) {
 		const { signal } = item.abort;
@@ -1716,15 +1734,15 @@ var Sending = class {
 		return unsent.send.client_id;
 	}
 	#settle(item, now) {
-		const { room } = item.message;
 		item.message = {
 			...item.message,
 			...now
 		};
 		this.#forget(item);
-		const failed = this.#rooms.get(room)?.filter((i) => i.message.state === "failed") ?? [];
+		const failed = this.#queues.get(queueOf(item.message))?.filter((i) => i.message.state === "failed") ?? [];
 		if (failed[FAILED]) this.#remove(failed[0]);
-		if (!this.#on.show(room)) this.#remove(item);
+		if (!this.#on.keeps(item.message)) this.#remove(item);
+		this.#on.show(item.message);
 	}
 	#stored() {
 		try {
@@ -1750,9 +1768,9 @@ var Sending = class {
 		const device = this.#on.device();
 		const left = this.#stored().filter((u) => u.user === this.#user && (!own || u.device === device) && !this.#find(u.send));
 		for (const unsent of own ? left.reverse() : left) this.#add(unsent, own).unsent.tried ||= !own;
-		for (const room of [...this.#rooms.keys()]) {
-			this.#on.show(room);
-			this.#run(room);
+		for (const [queue, [first]] of [...this.#queues]) {
+			if (first) this.#on.show(first.message);
+			this.#run(queue);
 		}
 	}
 };
@@ -3077,11 +3095,6 @@ var Wishes = class {
 	async older(room, read) {
 		return this.#logs.get(room)?.older(read) ?? false;
 	}
-	/** Shows what this user has written in a room; false: it was not entered. */
-	show(room) {
-		this.#logs.get(room)?.show();
-		return this.#logs.has(room);
-	}
 };
 function unwatchable(user, { message }) {
 	return new MusterError({
@@ -3121,9 +3134,13 @@ var Client = class {
 			if (!blank(entry)) this.emit("message", entry);
 		},
 		page: (page) => this.receipts.stands(page),
-		unsent: (...of) => this.sending.after(...of),
+		unsent: (room, ...of) => this.sending.after({
+			room,
+			user: this.conversations.userOf(room)
+		}, ...of),
 		changed: ({ id, messages }) => this.emit("messages", {
 			room: id,
+			user: this.conversations.userOf(id),
 			messages
 		}),
 		error: (error) => this.error(error)
@@ -3153,7 +3170,8 @@ var Client = class {
 		this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url);
 		this.sending = new Sending(this.session, store, {
 			device: () => this.device.tab.device,
-			show: (room) => this.wishes.show(room),
+			show: (place) => this.#show(place),
+			keeps: (m) => !!this.#entered(m) || m.state === "failed" && !!options.conversations,
 			error: (error) => this.error(error)
 		});
 		this.conversations = new Conversations(!!options.conversations, store, {
@@ -3229,6 +3247,22 @@ var Client = class {
 	}
 	emit(type, detail) {
 		this.#shown.dispatchEvent(new CustomEvent(type, { detail }));
+	}
+	messages(place) {
+		return this.#entered(place)?.messages ?? this.sending.after(place);
+	}
+	#entered({ room, user }) {
+		return this.wishes.room(user ? this.conversations.roomOf(user) : room);
+	}
+	/** Shows what this user has written. Two users have no room before the first message is stored. */
+	#show(place) {
+		const room = this.#entered(place);
+		if (room) this.wishes.log(room.id)?.show();
+		else if (place.user) this.emit("messages", {
+			room: "",
+			user: place.user,
+			messages: this.messages(place)
+		});
 	}
 	#listen() {
 		this.#unlisten.abort();
@@ -3360,7 +3394,7 @@ var Client = class {
 		this.#unlisten.abort();
 		this.#outbox?.stop();
 		this.sending.end();
-		this.receipts.clear();
+		this.receipts.end();
 		this.conversations.end();
 		this.device.tab.release();
 	}
@@ -3658,6 +3692,13 @@ var Muster = class extends Target {
 		};
 		if (how.due) return once(this.#client.session, "send", message, { client_id });
 		return this.#client.sending.send(message, client_id);
+	}
+	/**
+	* What there is to show of a room, or with the option `conversations` of that with a user: {@link Room#messages} if
+	* it was entered, else only what this user has written and is not stored.
+	*/
+	messages(of) {
+		return this.#client.messages(place(of));
 	}
 	/** Takes back a message that is not stored yet, or forgets one that has failed. */
 	cancel(message) {

@@ -13,7 +13,8 @@ import { Outbox, positionIn } from "./outbox.js";
 import { listen } from "./page.js";
 import { Push } from "./push.js";
 import { Receipts } from "./receipts.js";
-import { Sending } from "./sending.js";
+import type { Room } from "./room.js";
+import { type Message, type Place, Sending } from "./sending.js";
 import { type Connection, type Owner, Session } from "./session.js";
 import { SafeStore } from "./storage.js";
 import { Typists } from "./typing.js";
@@ -52,8 +53,9 @@ export class Client implements Owner {
       if (!blank(entry)) this.emit("message", entry);
     },
     page: (page) => this.receipts.stands(page),
-    unsent: (...of) => this.sending.after(...of),
-    changed: ({ id, messages }) => this.emit("messages", { room: id, messages }),
+    unsent: (room, ...of) => this.sending.after({ room, user: this.conversations.userOf(room) }, ...of),
+    changed: ({ id, messages }) =>
+      this.emit("messages", { room: id, user: this.conversations.userOf(id), messages }),
     error: (error) => this.error(error),
   });
   conversations: Conversations;
@@ -81,7 +83,8 @@ export class Client implements Owner {
     this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url);
     this.sending = new Sending(this.session, store, {
       device: () => this.device.tab.device,
-      show: (room) => this.wishes.show(room),
+      show: (place) => this.#show(place),
+      keeps: (m) => !!this.#entered(m) || (m.state === "failed" && !!options.conversations),
       error: (error) => this.error(error),
     });
     this.conversations = new Conversations(!!options.conversations, store, {
@@ -158,6 +161,19 @@ export class Client implements Owner {
   }
   emit<K extends keyof MusterEvents>(type: K, detail: MusterEvents[K]): void {
     this.#shown.dispatchEvent(new CustomEvent(type, { detail }));
+  }
+
+  messages(place: Place): readonly Message[] {
+    return this.#entered(place)?.messages ?? this.sending.after(place);
+  }
+  #entered({ room, user }: Place): Room | undefined {
+    return this.wishes.room(user ? this.conversations.roomOf(user) : room);
+  }
+  /** Shows what this user has written. Two users have no room before the first message is stored. */
+  #show(place: Place): void {
+    const room = this.#entered(place);
+    if (room) this.wishes.log(room.id)?.show();
+    else if (place.user) this.emit("messages", { room: "", user: place.user, messages: this.messages(place) });
   }
 
   #listen(): void {
@@ -291,7 +307,7 @@ export class Client implements Owner {
     this.#unlisten.abort();
     this.#outbox?.stop();
     this.sending.end();
-    this.receipts.clear();
+    this.receipts.end();
     this.conversations.end();
     this.device.tab.release();
   }

@@ -78,6 +78,14 @@ export class Conversations {
     );
     return this.#list;
   }
+  /** The other user of a room of two. */
+  userOf(room: string): string | undefined {
+    return this.#rows.get(room)?.shown?.user;
+  }
+  /** The room that this user has with another; "": none is known. */
+  roomOf(user: string): string {
+    return this.list.find((c) => c.user === user)?.room ?? "";
+  }
   #changed(): void {
     this.#list = undefined;
     if (this.#telling) return;

@@ -29,8 +29,8 @@ export interface MusterEvents {
    * each comes once and in order, also what was missed.
    */
   message: wire.RoomMessage;
-  /** What a room shows: see {@link Room#messages}. */
-  messages: { room: string; messages: readonly Message[] };
+  /** What a room shows: see {@link Muster#messages}. `user` is the other one of two, also while `room` is empty. */
+  messages: { room: string; user?: string | undefined; messages: readonly Message[] };
   /** The list of the user's conversations, after each change: see {@link Muster#conversations}. */
   conversations: readonly Conversation[];
   /** What somebody else shows in a room that was entered: see {@link Muster#cast}. */

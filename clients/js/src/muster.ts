@@ -217,8 +217,15 @@ export class Muster extends Target<MusterEvents> {
     if (how.due) return once(this.#client.session, "send", message, { client_id }); // not shown yet
     return this.#client.sending.send(message, client_id);
   }
+  /**
+   * What there is to show of a room, or with the option `conversations` of that with a user: {@link Room#messages} if
+   * it was entered, else only what this user has written and is not stored.
+   */
+  messages(of: string | { user: string }): readonly Message[] {
+    return this.#client.messages(place(of));
+  }
   /** Takes back a message that is not stored yet, or forgets one that has failed. */
-  cancel(message: Pick<Message, "room" | "client_id">): void {
+  cancel(message: Pick<Message, "room" | "user" | "client_id">): void {
     this.#client.sending.cancel(message);
   }
   /** Gives a message of this user another body. */

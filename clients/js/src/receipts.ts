@@ -56,11 +56,15 @@ export class Receipts {
       if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
     });
   }
-  /** The client was closed, or another user is connected. */
-  clear(): void {
+  /** The client was closed: it goes on to show the ticks, and the next connect says what is owed. */
+  end(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#owed.clear();
+  }
+  /** Another user is connected. */
+  clear(): void {
+    this.end();
     this.#rooms.clear();
   }
 }

@@ -15,6 +15,8 @@ const NEW_ID_MS = { old: 12 * 3_600_000, ahead: 5 * 60_000 }; // the server take
 export interface Message extends Omit<wire.RoomMessage, "offset"> {
   /** Its place in the log, once it is stored. */
   offset?: number;
+  /** For whom it is, if it was sent to a user: `room` is empty then, until the log has it. */
+  user?: string;
   state: "sending" | "sent" | "failed";
   /** Why it failed. */
   error?: MusterError;
@@ -28,10 +30,17 @@ interface Unsent {
   at: number;
   send: wire.Send;
 }
+/** @internal A room, or the one that this user and another have for themselves. */
+export type Place = Pick<Message, "room" | "user">;
+/** The id of a room has no end of line. */
+const queueOf = ({ room, user }: Place) => (user ? `\n${user}` : room);
+
 interface Teller {
   device(): string;
-  /** Shows what has changed in a room, if it was entered. */
-  show(room: string): boolean;
+  /** Shows what has changed in a place. */
+  show(place: Place): void;
+  /** Whether a message that is stored, or has failed, is still to be shown. */
+  keeps(message: Message): boolean;
   error(error: unknown): void;
 }
 interface Item {
@@ -50,8 +59,8 @@ export class Sending {
   #session: Session;
   #store: SafeStore;
   #on: Teller;
-  #rooms = new Map<string, Item[]>();
-  #running = new Set<string>(); // rooms
+  #queues = new Map<string, Item[]>();
+  #running = new Set<string>(); // queues
   #user = ""; // who is connected, or was a moment ago
   #timer?: ReturnType<typeof setTimeout>;
 
@@ -70,38 +79,39 @@ export class Sending {
       const before = this.#find(send);
       if (before?.message.state === "sending") return before.callers.push({ resolve, reject });
       if (before) this.#remove(before);
-      const now = !!this.#session.conn && !this.#rooms.has(send.room);
+      const now = !!this.#session.conn && !this.#queues.has(queueOf(send));
       const unsent = { user: this.#user, device: this.#on.device(), tried: !!named || now, at, send };
       this.#add(unsent).callers.push({ resolve, reject });
       if (this.#user) this.#write([...this.#stored(), unsent]); // else nobody knows yet who writes it
-      this.#on.show(send.room);
-      void this.#run(send.room);
+      this.#on.show(send);
+      void this.#run(queueOf(send));
     });
   }
   /** Takes back a message that is not stored yet, or forgets one that has failed. */
-  cancel(message: Pick<Message, "room" | "client_id">): void {
+  cancel(message: Place & Pick<Message, "client_id">): void {
     const item = this.#find(message);
     if (!item) return;
     this.#remove(item);
     this.#forget(item);
     this.#stop(item, new MusterError({ name: "CANCELLED", message: "the message was taken back" }));
-    this.#on.show(message.room);
+    this.#on.show(message);
   }
   /** What a room shows after the entries of its log, which was read up to an offset. */
-  after(room: string, entries: readonly wire.RoomMessage[], last: number): Message[] {
-    const items = this.#rooms.get(room);
-    if (!items?.length) return [];
+  after(place: Place, entries: readonly wire.RoomMessage[] = [], last = 0): Message[] {
+    const queues = place.user ? [place.room, queueOf(place)] : [place.room];
+    const items = () => queues.flatMap((queue) => this.#queues.get(queue) ?? []);
+    if (!items().length) return [];
     const there = new Set(entries.map((m) => m.client_id));
-    for (const item of [...items]) {
+    for (const item of items()) {
       if (item.message.offset !== undefined && item.message.offset <= last) this.#remove(item);
     }
-    return items.map((i) => i.message).filter((m) => !there.has(m.client_id));
+    return items().map((i) => i.message).filter((m) => !there.has(m.client_id));
   }
 
   /** A user is connected. Nobody sends what another one has written. */
   start(user: string): void {
     this.#user = user;
-    for (const item of [...this.#rooms.values()].flat()) {
+    for (const item of this.#all()) {
       if (!item.unsent.user) {
         item.unsent.user = user;
         item.message = { ...item.message, from: user };
@@ -109,7 +119,7 @@ export class Sending {
       } else if (item.unsent.user !== user) {
         this.#remove(item);
         this.#stop(item, new MusterError({ name: "CLOSED", message: "another user is connected" }));
-        this.#on.show(item.message.room);
+        this.#on.show(item.message);
       }
     }
     this.#restore(true);
@@ -123,31 +133,34 @@ export class Sending {
     const error = new MusterError(
       { name: "CLOSED", message: "the client was closed: the message waits for the next connect" },
     );
-    for (const item of [...this.#rooms.values()].flat()) for (const { reject } of item.callers.splice(0)) reject(error);
+    for (const item of this.#all()) for (const { reject } of item.callers.splice(0)) reject(error);
   }
   /** The user signs out. */
   clear(): void {
-    for (const { message } of [...this.#rooms.values()].flat()) this.cancel(message);
+    for (const { message } of this.#all()) this.cancel(message);
   }
 
-  #find({ room, client_id }: Pick<Message, "room" | "client_id">): Item | undefined {
-    return this.#rooms.get(room)?.find((i) => i.message.client_id === client_id);
+  #all(): Item[] {
+    return [...this.#queues.values()].flat();
+  }
+  #find(of: Place & Pick<Message, "client_id">): Item | undefined {
+    return this.#queues.get(queueOf(of))?.find((i) => i.message.client_id === of.client_id);
   }
   #add(unsent: Unsent, first = false): Item {
     const { send, at, user } = unsent;
     const item: Item = {
       unsent, message: { ...send, at, from: user, state: "sending" }, callers: [], abort: new AbortController(),
     };
-    const items = this.#rooms.get(send.room) ?? [];
-    this.#rooms.set(send.room, items);
+    const items = this.#queues.get(queueOf(send)) ?? [];
+    this.#queues.set(queueOf(send), items);
     if (first) items.unshift(item);
     else items.push(item);
     return item;
   }
   #remove(item: Item): void {
-    const items = this.#rooms.get(item.message.room) ?? [];
+    const items = this.#queues.get(queueOf(item.message)) ?? [];
     items.splice(items.indexOf(item), 1);
-    if (!items.length) this.#rooms.delete(item.message.room);
+    if (!items.length) this.#queues.delete(queueOf(item.message));
   }
   #stop(item: Item, error: MusterError): void {
     item.abort.abort(error);
@@ -156,14 +169,14 @@ export class Sending {
 
   // What is sent.
 
-  async #run(room: string): Promise<void> {
-    if (!this.#user || this.#running.has(room)) return;
-    this.#running.add(room);
-    const next = () => this.#rooms.get(room)?.find((i) => i.message.state === "sending");
+  async #run(queue: string): Promise<void> {
+    if (!this.#user || this.#running.has(queue)) return;
+    this.#running.add(queue);
+    const next = () => this.#queues.get(queue)?.find((i) => i.message.state === "sending");
     for (let item: Item | undefined; this.#user && (item = next()); ) {
       await this.#deliver(item);
     }
-    this.#running.delete(room);
+    this.#running.delete(queue);
   }
   async #deliver(item: Item): Promise<void> {
     const { signal } = item.abort;
@@ -195,12 +208,12 @@ export class Sending {
     return unsent.send.client_id;
   }
   #settle(item: Item, now: Partial<Message>): void {
-    const { room } = item.message;
     item.message = { ...item.message, ...now };
     this.#forget(item);
-    const failed = this.#rooms.get(room)?.filter((i) => i.message.state === "failed") ?? [];
+    const failed = this.#queues.get(queueOf(item.message))?.filter((i) => i.message.state === "failed") ?? [];
     if (failed[FAILED]) this.#remove(failed[0] as Item);
-    if (!this.#on.show(room)) this.#remove(item);
+    if (!this.#on.keeps(item.message)) this.#remove(item);
+    this.#on.show(item.message);
   }
 
   // What is stored.
@@ -231,9 +244,9 @@ export class Sending {
       (u) => u.user === this.#user && (!own || u.device === device) && !this.#find(u.send),
     );
     for (const unsent of own ? left.reverse() : left) this.#add(unsent, own).unsent.tried ||= !own;
-    for (const room of [...this.#rooms.keys()]) {
-      this.#on.show(room);
-      void this.#run(room);
+    for (const [queue, [first]] of [...this.#queues]) {
+      if (first) this.#on.show(first.message);
+      void this.#run(queue);
     }
   }
 }

@@ -262,11 +262,6 @@ export class Wishes {
   async older(room: string, read: Parameters<Log["older"]>[0]): Promise<boolean> {
     return this.#logs.get(room)?.older(read) ?? false;
   }
-  /** Shows what this user has written in a room; false: it was not entered. */
-  show(room: string): boolean {
-    this.#logs.get(room)?.show();
-    return this.#logs.has(room);
-  }
 }
 
 function unwatchable(user: unknown, { message }: { message: string }): MusterError {

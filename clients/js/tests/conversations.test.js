@@ -389,3 +389,60 @@ test("what has come is acked once a second, again when the room has lost that; t
   assert.deepEqual(s.of("ack").map((c) => c.ack.rooms[0].offset), [2, 4, 4]);
   assert.deepEqual(m.ticks("team:a"), { delivered: 4, read: 2 });
 });
+
+test("ticks do not go back while the client is closed, and are not another user's", async () => {
+  const talks = new Talks();
+  talks.join("team:a");
+  const m = listener();
+  await up(m, { conversations: { conversations: [{ ...talks.stands("team:a"), ticks: { delivered: 1, read: 1 } }] } });
+  m.close();
+  assert.deepEqual(m.ticks("team:a"), { delivered: 1, read: 1 });
+  await up(m, { user: "bob", conversations: {} });
+  assert.equal(m.ticks("team:a"), undefined);
+});
+
+test("what is written to a user shows at once, before the two have a room and in it", async () => {
+  const talks = new Talks();
+  const m = listener();
+  const bob = { user: "bob" };
+  let told;
+  m.addEventListener("messages", ({ detail }) => detail.user === "bob" && (told = detail.messages));
+  const shown = () => {
+    assert.deepEqual(told, m.messages(bob));
+    return told.filter((e) => e.body).map((e) => `${e.body.text} ${e.state}`);
+  };
+  const s = await up(m, { conversations: {} });
+  m.send({ user: "carol" }, {}).catch(() => {}); // is never answered, and holds up nobody else
+  for (const text of ["no", "one", "two"]) m.send(bob, { text }).catch(() => {});
+  assert.deepEqual(shown(), ["no sending", "one sending", "two sending"]);
+  await turn();
+  s.say({ id: s.of("send")[1].id, error: { code: 103, name: "PERMISSION_DENIED", message: "no" } });
+  await turn();
+  assert.deepEqual(shown(), ["no failed", "one sending", "two sending"]);
+  m.cancel(told[0]);
+
+  const { id, send } = s.of("send")[2];
+  talks.join("direct:x");
+  talks.say("direct:x", "alice", "one", { client_id: send.client_id });
+  s.say({ push: { conversations: [{ ...talks.stands("direct:x"), ...bob }] } });
+  m.enter("direct:x");
+  await talks.answer(s);
+  assert.deepEqual(shown(), ["one sent", "two sending"]);
+  s.say({ id, send: { offset: 2, at: 1 } });
+  await turn();
+  m.send(bob, { text: "three" }).catch(() => {});
+  assert.deepEqual(shown(), ["one sent", "two sending", "three sending"]);
+});
+
+test("what was sent to a conversation that is not entered is not kept", async () => {
+  const talks = new Talks();
+  talks.join("team:a");
+  const m = listener();
+  const s = await up(m, { conversations: talks.page() });
+  const sent = m.send("team:a", 1);
+  await turn();
+  assert.equal(m.messages("team:a").length, 1);
+  s.say({ id: s.of("send")[0].id, send: { offset: 2, at: 1 } });
+  await sent;
+  assert.deepEqual(m.messages("team:a"), []);
+});
