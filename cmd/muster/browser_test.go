@@ -24,7 +24,7 @@ import (
 	"muster/edge/auth"
 )
 
-// The demo page in a real browser against a real server. What one tab does is
+// The demo's page about presence in a real browser against a real server. What one tab does is
 // asserted by what another one shows.
 
 // soon is the time that a page gets to show what it was told; machines under test are slow.
@@ -63,10 +63,10 @@ func TestBrowser(t *testing.T) {
 }
 
 func (b *browser) testTwoPeople(t *testing.T) {
-	alice := b.open(t, "/?as=alice&watch=bob")
+	alice := b.open(t, "/?as=alice&watch=bob") // as links were when this page was the only one
 	alice.eventually("connected", shown("#connection[data-state=connected]"))
 	alice.eventually("bob is not here yet", person("bob", "offline"))
-	bob := b.open(t, "/")
+	bob := b.open(t, "/presence")
 	bob.click(`#choices [data-name="bob"]`)
 	for _, both := range []struct {
 		tab   *tab
@@ -105,8 +105,8 @@ func (b *browser) testTwoPeople(t *testing.T) {
 
 func (b *browser) testEscaping(t *testing.T) {
 	const nasty = `<img src=x onerror="document.title='owned'">`
-	alice := b.open(t, "/?as=anton&watch=mallory")
-	mallory := b.open(t, "/?as=mallory&watch=anton")
+	alice := b.open(t, "/presence?as=anton&watch=mallory")
+	mallory := b.open(t, "/presence?as=mallory&watch=anton")
 	mallory.eventually("connected", shown("#connection[data-state=connected]"))
 	mallory.click(`#states input[value="away"]`)
 	mallory.keys("#status-text", nasty+"\r")
@@ -116,10 +116,10 @@ func (b *browser) testEscaping(t *testing.T) {
 }
 
 func (b *browser) testSecondTab(t *testing.T) {
-	watcher := b.open(t, "/?as=berta&watch=ben,witness")
-	first := b.open(t, "/?as=ben&watch=berta")
-	second := first.sibling("/?as=ben&watch=berta")
-	witness := b.open(t, "/?as=witness&watch=berta")
+	watcher := b.open(t, "/presence?as=berta&watch=ben,witness")
+	first := b.open(t, "/presence?as=ben&watch=berta")
+	second := first.sibling("/presence?as=ben&watch=berta")
+	witness := b.open(t, "/presence?as=witness&watch=berta")
 	for _, who := range []string{"ben", "witness"} {
 		watcher.eventually(who+" is here", person(who, "online"))
 	}
@@ -137,8 +137,8 @@ func (b *browser) testSecondTab(t *testing.T) {
 }
 
 func (b *browser) testReload(t *testing.T) {
-	watcher := b.open(t, "/?as=clara&watch=carl")
-	carl := b.open(t, "/?as=carl&watch=clara")
+	watcher := b.open(t, "/presence?as=clara&watch=carl")
+	carl := b.open(t, "/presence?as=carl&watch=clara")
 	watcher.eventually("carl is here", person("carl", "online"))
 	carl.eventually("connected", shown("#connection[data-state=connected]"))
 	before, device, session := watcher.lines("Carl"), carl.stored("device"), carl.stored("session")
@@ -161,7 +161,7 @@ func (b *browser) testReload(t *testing.T) {
 }
 
 func (b *browser) testDuplicatedTab(t *testing.T) {
-	dan := b.open(t, "/?as=dan&watch=dora")
+	dan := b.open(t, "/presence?as=dan&watch=dora")
 	dan.eventually("connected", shown("#connection[data-state=connected]"))
 	opened := chromedp.WaitNewTarget(dan.ctx, func(i *target.Info) bool { return i.Type == "page" })
 	dan.do(chromedp.Evaluate[chromedp.Void](`void window.open(location.href)`)) // a page that it opens gets a copy of its session storage
@@ -216,8 +216,8 @@ func (b *browser) testOwnPage(t *testing.T) {
 }
 
 func (b *browser) testKilledTab(t *testing.T) {
-	watcher := b.open(t, "/?as=emma&watch=emil")
-	emil := b.open(t, "/?as=emil&watch=emma")
+	watcher := b.open(t, "/presence?as=emma&watch=emil")
+	emil := b.open(t, "/presence?as=emil&watch=emma")
 	watcher.eventually("emil is here", person("emil", "online"))
 	killed := time.Now()
 	emil.crash()
@@ -229,8 +229,8 @@ func (b *browser) testKilledTab(t *testing.T) {
 }
 
 func (b *browser) testSignOut(t *testing.T) {
-	watcher := b.open(t, "/?as=frida&watch=fritz")
-	fritz := b.open(t, "/?as=fritz&watch=frida")
+	watcher := b.open(t, "/presence?as=frida&watch=fritz")
+	fritz := b.open(t, "/presence?as=fritz&watch=frida")
 	watcher.eventually("fritz is here", person("fritz", "online"))
 	fritz.eventually("connected", shown("#connection[data-state=connected]"))
 	left := time.Now()
@@ -246,20 +246,17 @@ func (b *browser) testFullStorage(t *testing.T) {
 	heidi := b.open(t, "/logo.svg")
 	heidi.do(chromedp.Evaluate[chromedp.Void](
 		`for (let n = 1 << 20; n; ) try { sessionStorage[Math.random()] = "x".repeat(n); } catch { n >>= 1; }`))
-	heidi.do(chromedp.Navigate(b.server.url("/?as=heidi&watch=hans")))
+	heidi.do(chromedp.Navigate(b.server.url("/presence?as=heidi&watch=hans")))
 	heidi.eventually("connected", shown("#connection[data-state=connected]"))
 }
 
 func (b *browser) testPhone(t *testing.T) {
-	const width = 360
 	long := strings.Repeat("a-very-long-name", 4)
-	fits := fmt.Sprintf(`document.documentElement.scrollWidth <= %d && [...document.querySelectorAll("body *")].filter((e) => e.checkVisibility() && !e.closest(".unseen, svg"))
-		.every((e) => e.getBoundingClientRect().right <= %d)`, width, width)
 	phone := b.open(t, "/")
-	phone.do(chromedp.EmulateViewport(width, 740, chromedp.EmulateMobile, chromedp.EmulateTouch))
+	phone.do(asPhone)
 	phone.eventually("the first page fits", fits)
-	phone.do(chromedp.Navigate(b.server.url("/?as=" + long + "&watch=hugo,ida," + long + "x")))
-	other := b.open(t, "/?as=hugo&watch="+long)
+	phone.do(chromedp.Navigate(b.server.url("/presence?as=" + long + "&watch=hugo,ida," + long + "x")))
+	other := b.open(t, "/presence?as=hugo&watch="+long)
 	other.eventually("connected", shown("#connection[data-state=connected]"))
 	other.click(`#states input[value="dnd"]`)
 	other.keys("#status-text", strings.Repeat("w", 100)+"\r")
@@ -272,7 +269,7 @@ func (b *browser) testPhone(t *testing.T) {
 }
 
 func (b *browser) testAccessible(t *testing.T) {
-	tab := b.open(t, "/")
+	tab := b.open(t, "/presence")
 	tab.namedControls(4)
 	tab.do(chromedp.Focus(chromedp.CSS("#name")), chromedp.KeyEvent("Ivo\r"))
 	tab.eventually("signed in by keyboard", shown("#connection[data-state=connected]"))
@@ -289,7 +286,7 @@ func (b *browser) testAccessible(t *testing.T) {
 
 // A server that stands still is to a page what one is that cannot be reached from here any more.
 func (b *browser) testNetwork(t *testing.T) {
-	ida := b.open(t, "/?as=ida&watch=igor")
+	ida := b.open(t, "/presence?as=ida&watch=igor")
 	ida.eventually("connected", shown("#connection[data-state=connected]"))
 	b.server.process.signal(syscall.SIGSTOP)
 	defer b.server.process.signal(syscall.SIGCONT)
@@ -300,8 +297,8 @@ func (b *browser) testNetwork(t *testing.T) {
 }
 
 func (b *browser) testRestart(t *testing.T) {
-	watcher := b.open(t, "/?as=greta&watch=georg")
-	georg := b.open(t, "/?as=georg&watch=greta")
+	watcher := b.open(t, "/presence?as=greta&watch=georg")
+	georg := b.open(t, "/presence?as=georg&watch=greta")
 	watcher.eventually("georg is here", person("georg", "online"))
 	b.server.kill()
 	for _, tab := range []*tab{watcher, georg} {
@@ -317,7 +314,14 @@ func (b *browser) testRestart(t *testing.T) {
 	watcher.eventually("and all works as before", shown(`.person[data-user="georg"] .typing`))
 }
 
+var asPhone = chromedp.EmulateViewport(360, 740, chromedp.EmulateMobile, chromedp.EmulateTouch)
+
 // Conditions, as JavaScript.
+
+// fits holds if nothing is too wide for that phone.
+const fits = `document.documentElement.scrollWidth <= 360 && [...document.querySelectorAll("body *")]
+	.filter((e) => e.checkVisibility() && !e.closest(".unseen, svg, .row .line > *"))
+	.every((e) => e.getBoundingClientRect().right <= 360 && e.getBoundingClientRect().left >= 0)`
 
 func shown(selector string, args ...any) string {
 	quoted, _ := json.Marshal(fmt.Sprintf(selector, args...))
@@ -486,7 +490,7 @@ func (tb *tab) text() string { return tb.eval(`document.body.innerText`) }
 
 // lines is what the page's log says of someone, the newest first.
 func (tb *tab) lines(of string) string {
-	return tb.eval(fmt.Sprintf(`[...document.querySelectorAll("#log li span")].map((e) => e.textContent).filter((s) => s.startsWith(%q)).join("; ")`, of))
+	return tb.eval(fmt.Sprintf(`[...document.querySelectorAll("#log span")].map((e) => e.textContent).filter((s) => s.startsWith(%q)).join("; ")`, of))
 }
 
 // stored is what the client keeps in the tab: device, session.
@@ -531,7 +535,7 @@ func (tb *tab) namedControls(n int) {
 		}
 		role := strings.Trim(string(node.Role.Value), `"`)
 		switch role {
-		case "button", "link", "textbox", "radio", "DisclosureTriangle":
+		case "button", "link", "textbox", "radio", "checkbox", "DisclosureTriangle":
 			controls++
 			if node.Name == nil || strings.Trim(string(node.Name.Value), `" `) == "" {
 				tb.t.Errorf("a %s has no name", role)

@@ -22,16 +22,18 @@ const unrun = 9
 type block struct {
 	line            int
 	language, text  string
-	notRun, stopped bool // as the comment above says; stopped: <!-- ^C -->, the server
+	notRun, stopped bool   // as the comment above says; stopped: <!-- ^C -->, the server
+	file            string // <!-- file: chat.js -->: the reader adds it to that one
 }
 
 var (
 	// fence begins or ends a block.
 	fence = regexp.MustCompile("^\\s*```(\\w*)$")
 	// lasting commands end with ^C alone. So each is the last of its block, as what follows would not be reached.
-	lasting = regexp.MustCompile(`(?m)^(make demo|go run|(bin/)?muster (serve|watch|top))\b(.*\\\n)*.*\n?`)
+	lasting = regexp.MustCompile(`(?m)^(make demo|go run|node|(bin/)?muster (serve|watch|top))\b(.*\\\n)*.*\n?`)
 	// commands are what a reader would type.
-	commands = regexp.MustCompile(`(?m)^(sudo |\w+=\S+ )*(bin/)?(muster|curl|make|docker|kubectl|go|npm|openssl) `)
+	commands = regexp.MustCompile(`(?m)^(sudo |\w+=\S+ )*(bin/)?(muster|curl|make|docker|kubectl|go|node|npm|openssl) `)
+	savedAs  = regexp.MustCompile(`^<!-- file: (\S+) -->`)
 	loopback = regexp.MustCompile(`127\.0\.0\.1:\d+`)
 )
 
@@ -49,6 +51,9 @@ func blocksOf(t *testing.T, page string) (list []block) {
 		case m != nil && b == nil:
 			b = &block{line: i + 1, language: m[1]}
 			b.notRun, b.stopped = strings.HasPrefix(before, "<!-- not run: "), strings.HasPrefix(before, "<!-- ^C -->")
+			if name := savedAs.FindStringSubmatch(before); name != nil {
+				b.file = name[1]
+			}
 		case m != nil:
 			list, b = append(list, *b), nil
 		case b != nil:
@@ -77,7 +82,7 @@ func TestPages(t *testing.T) {
 				t.Errorf("%s: commands in a block that is not called sh", at)
 			case b.notRun:
 				left++
-			case b.language == "sh", strings.HasPrefix(b.text, "package main\n"):
+			case b.language == "sh", b.file != "", strings.HasPrefix(b.text, "package main\n"):
 				run = append(run, b)
 			}
 		}
@@ -148,6 +153,9 @@ func (d *desk) script(b block) string {
 	if b.language == "go" {
 		return script + "cat >main.go <<'END'\n" + text + "END\n"
 	}
+	if b.file != "" {
+		return script + "cat >>" + b.file + " <<'END'\n" + text + "END\n"
+	}
 	if b.stopped {
 		script += "stop\n"
 	}
@@ -190,7 +198,8 @@ func (d *desk) published() []string {
 	}
 }
 
-func runBlocks(t *testing.T, blocks []block) {
+// runBlocks returns the desk. What lasts goes on there until the test ends.
+func runBlocks(t *testing.T, blocks []block) *desk {
 	d := newDesk(t)
 	script := prelude
 	for _, b := range blocks {
@@ -213,8 +222,9 @@ func runBlocks(t *testing.T, blocks []block) {
 	cmd.Stdout, cmd.Stderr = &out, &out
 	cmd.WaitDelay = 10 * time.Second
 	err := cmd.Run()
-	_ = cmd.Cancel()
+	t.Cleanup(func() { _ = cmd.Cancel() })
 	if err != nil || bytes.Contains(out.Bytes(), []byte(`"error":{`)) {
-		t.Errorf("%v\n%s", err, &out)
+		t.Fatalf("%v\n%s", err, &out)
 	}
+	return d
 }

@@ -6,9 +6,12 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"io"
+	"io/fs"
 	"mime"
 	"net/http"
+	"path"
 	"strconv"
+	"strings"
 
 	"muster/clients/js"
 	"muster/clients/wire"
@@ -18,9 +21,17 @@ import (
 //go:embed assets
 var assets embed.FS
 
-// Everything comes from the page's own origin, and nothing is inline.
-const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
-	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
+// Everything comes from the page's own origin, and nothing is inline. The chat shows itself in a frame.
+const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
+	"connect-src 'self'; frame-src 'self'; frame-ancestors 'self'; base-uri 'none'; form-action 'self'; " +
+	"require-trusted-types-for 'script'; trusted-types 'none'"
+
+// mediaTypes are those of the assets that are served under their own names.
+var mediaTypes = map[string]string{
+	".css": "text/css; charset=utf-8",
+	".js":  "text/javascript; charset=utf-8",
+	".svg": "image/svg+xml",
+}
 
 const maxTokenRequest = 4 << 10
 
@@ -33,18 +44,19 @@ type Options struct {
 	Token func(user string) (token string, err error)
 }
 
-// Handler serves the page at /, its assets, the JavaScript client at /muster.js, and
-// POST /demo/token {"user": …} → {"token": …}, which answers only pages of its own
-// origin. Everything else is 404. Errors have the body of the HTTP API:
-// {"code", "name", "message"}.
+// Handler serves the chat at /, the page about presence at /presence, their assets, the JavaScript client at
+// /muster.js, and POST /demo/token {"user": …} → {"token": …}, which answers only pages of its own origin.
+// Everything else is 404. Errors have the body of the HTTP API: {"code", "name", "message"}.
 func Handler(o Options) http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("GET /{$}", static("text/html; charset=utf-8", file("index.html")))
-	mux.Handle("GET /demo.css", static("text/css; charset=utf-8", file("demo.css")))
-	mux.Handle("GET /demo.js", static("text/javascript; charset=utf-8", file("demo.js")))
-	mux.Handle("GET /inbox.js", static("text/javascript; charset=utf-8", file("inbox.js")))
-	mux.Handle("GET /logo.svg", static("image/svg+xml", file("logo.svg")))
-	mux.Handle("GET /muster.js", shared(static("text/javascript; charset=utf-8", js.Source)))
+	mux.Handle("GET /{$}", page("chat.html"))
+	mux.Handle("GET /presence", page("presence.html"))
+	for _, name := range names() {
+		if mediaType := mediaTypes[path.Ext(name)]; mediaType != "" {
+			mux.Handle("GET /"+name, static(mediaType, file(name)))
+		}
+	}
+	mux.Handle("GET /muster.js", shared(static(mediaTypes[".js"], js.Source)))
 
 	refused := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		refuse(w, http.StatusForbidden, wire.CodePermissionDenied, "this page's own origin only")
@@ -53,6 +65,33 @@ func Handler(o Options) http.Handler {
 	sameOrigin.SetDenyHandler(refused)
 	mux.Handle("POST /demo/token", sameOrigin.Handler(token(o.Token)))
 	return secure(mux)
+}
+
+// page serves a page to who has signed in by ?as=name, and the welcome to others.
+func page(name string) http.Handler {
+	const html = "text/html; charset=utf-8"
+	welcome, signedIn := static(html, file("welcome.html")), static(html, file(name))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch query := r.URL.Query(); {
+		case query.Has("watch") && r.URL.Path == "/": // links of the time when presence was the only page
+			http.Redirect(w, r, "/presence?"+r.URL.RawQuery, http.StatusFound)
+		case query.Get("as") == "":
+			welcome.ServeHTTP(w, r)
+		default:
+			signedIn.ServeHTTP(w, r)
+		}
+	})
+}
+
+// names lists the assets.
+func names() []string {
+	top, _ := fs.Glob(assets, "assets/*.*") // the patterns are well formed
+	below, _ := fs.Glob(assets, "assets/*/*.*")
+	all := append(top, below...)
+	for i := range all {
+		all[i] = strings.TrimPrefix(all[i], "assets/")
+	}
+	return all
 }
 
 func file(name string) []byte {

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,11 +23,12 @@ func serve(r *http.Request, mint func(string) (string, error)) *httptest.Respons
 
 func TestAssets(t *testing.T) {
 	for path, want := range map[string]string{
-		"/":         "text/html; charset=utf-8",
-		"/demo.css": "text/css; charset=utf-8",
-		"/demo.js":  "text/javascript; charset=utf-8",
-		"/inbox.js": "text/javascript; charset=utf-8",
-		"/logo.svg": "image/svg+xml",
+		"/":             "text/html; charset=utf-8",
+		"/demo.css":     "text/css; charset=utf-8",
+		"/demo.js":      "text/javascript; charset=utf-8",
+		"/inbox.js":     "text/javascript; charset=utf-8",
+		"/chat/main.js": "text/javascript; charset=utf-8",
+		"/logo.svg":     "image/svg+xml",
 	} {
 		w := serve(httptest.NewRequest("GET", path, nil), nil)
 		if w.Code != 200 || w.Header().Get("Content-Type") != want || w.Body.Len() == 0 {
@@ -47,41 +50,78 @@ func TestAssets(t *testing.T) {
 	} else if h := w.Header(); h.Get("Access-Control-Allow-Origin") != "*" || h.Get("Cross-Origin-Resource-Policy") != "cross-origin" {
 		t.Errorf("pages of other origins cannot import /muster.js: %v", h)
 	}
-	for _, path := range []string{"/assets/index.html", "/index.html", "/v1/ws", "/x"} {
+	for _, path := range []string{"/assets/index.html", "/index.html", "/chat.html", "/chat/", "/v1/ws", "/x"} {
 		if w := serve(httptest.NewRequest("GET", path, nil), nil); w.Code != 404 {
 			t.Errorf("GET %s: %d, want 404", path, w.Code)
 		}
 	}
 }
 
-// The page must work under its own policy: no script, style or handler inline, and
-// nothing from elsewhere; and text of others must never be parsed as HTML.
-func TestPageKeepsToItsPolicy(t *testing.T) {
-	html := string(file("index.html"))
-	for _, bad := range []string{`\sstyle=`, `\son[a-z]+=`, `<style`, `<script>`, `(src|href)="(https?:)?//`} {
-		if found := regexp.MustCompile(bad).FindString(html); found != "" {
-			t.Errorf("index.html has %q", found)
+func TestPages(t *testing.T) {
+	for path, want := range map[string]string{
+		"/":                "welcome.html",
+		"/?as=":            "welcome.html",
+		"/?as=ann":         "chat.html",
+		"/presence":        "welcome.html",
+		"/presence?as=ann": "presence.html",
+	} {
+		if w := serve(httptest.NewRequest("GET", path, nil), nil); !bytes.Equal(w.Body.Bytes(), file(want)) {
+			t.Errorf("GET %s: %d, and not %s", path, w.Code, want)
 		}
 	}
-	for name, source := range map[string][]byte{"demo.js": file("demo.js"), "inbox.js": file("inbox.js"), "muster.js": js.Source} {
-		for _, bad := range []string{"innerHTML", "outerHTML", "insertAdjacentHTML", "document.write", "eval(", "new Function"} {
-			if bytes.Contains(source, []byte(bad)) {
-				t.Errorf("%s uses %s", name, bad)
-			}
-		}
+	w := serve(httptest.NewRequest("GET", "/?as=ann&watch=bob", nil), nil)
+	if to := w.Header().Get("Location"); w.Code != http.StatusFound || to != "/presence?as=ann&watch=bob" {
+		t.Errorf("a link that names whom to watch: %d to %q", w.Code, to)
 	}
 }
 
-// Every id that the script asks for is on the page.
-func TestScriptAndPageAgree(t *testing.T) {
-	html := string(file("index.html"))
-	asked := regexp.MustCompile(`\$\("([a-z-]+)"\)`).FindAllSubmatch(file("demo.js"), -1)
-	if len(asked) < 20 {
-		t.Fatalf("only %d ids found in demo.js", len(asked))
+// The pages must work under their own policy: no script, style or handler inline, and
+// nothing from elsewhere; and text of others must never be parsed as HTML.
+func TestPagesKeepToTheirPolicy(t *testing.T) {
+	asHTML := `innerHTML|outerHTML|insertAdjacentHTML|document\.write|eval\(|new Function`
+	forbidden := map[string]string{
+		".html": `\sstyle=|\son[a-z]+=|<style|<script>|(src|href)="(https?:)?//`,
+		".css":  `url\(|@import`,
+		".js":   asHTML,
 	}
-	for _, m := range asked {
-		if !strings.Contains(html, `id="`+string(m[1])+`"`) {
-			t.Errorf("demo.js asks for #%s, which index.html has not", m[1])
+	for _, name := range names() {
+		if bad := forbidden[path.Ext(name)]; bad != "" {
+			if found := regexp.MustCompile(bad).Find(file(name)); found != nil {
+				t.Errorf("%s has %q", name, found)
+			}
+		}
+	}
+	if found := regexp.MustCompile(asHTML).Find(js.Source); found != nil {
+		t.Errorf("muster.js has %q", found)
+	}
+}
+
+// Every id that the scripts of a page ask for is on it, or is made by them.
+func TestScriptsAndPagesAgree(t *testing.T) {
+	imports := regexp.MustCompile(`(?m)^import .* "(.+)";$`)
+	ids := regexp.MustCompile(`(?:\$|field|dialog)\("([a-z-]+)"\)`)
+	for page, script := range map[string]string{
+		"welcome.html": "welcome.js", "chat.html": "chat/main.js", "presence.html": "demo.js",
+	} {
+		all := string(file(page))
+		for modules, i := []string{script}, 0; i < len(modules); i++ {
+			source := string(file(modules[i]))
+			all += source
+			for _, m := range imports.FindAllStringSubmatch(source, -1) {
+				name := path.Join(path.Dir(modules[i]), m[1])
+				if name != "muster.js" && !slices.Contains(modules, name) {
+					modules = append(modules, name)
+				}
+			}
+		}
+		asked := ids.FindAllStringSubmatch(all, -1)
+		if len(asked) < 3 {
+			t.Fatalf("only %d ids found in %s", len(asked), script)
+		}
+		for _, m := range asked {
+			if !strings.Contains(all, `id="`+m[1]+`"`) && !strings.Contains(all, `id: "`+m[1]+`"`) {
+				t.Errorf("%s asks for #%s, which %s has not", script, m[1], page)
+			}
 		}
 	}
 }

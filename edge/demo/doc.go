@@ -1,6 +1,16 @@
-// Package demo is the page that a server in --dev shows at /: sign in under any name,
-// watch others come and go, be more than one device. It is for trying Muster out and
-// for its browser test, and the shortest example of what the JavaScript client does.
+// Package demo is what a server in --dev shows at /: a small chat, and at /presence a closer look at who is there.
+// Anybody signs in under any name. It is for trying Muster out and for its browser tests, and an example of what the
+// JavaScript client does.
+//
+// The browser runs the modules in assets as they are written; npm test in clients/js checks their types and lints them.
+//
+//	chat/main.js, chat/place.js       the chat, and which conversation is open
+//	chat/list.js, chat/groups.js      conversations and people; names and members of groups
+//	chat/thread.js, chat/message.js   history and reading; ticks and reactions
+//	chat/composer.js, chat/notify.js  writing and typing; notifications
+//	chat/details.js, chat/tour.js     mute, add, leave; things to try
+//	demo.js, watched.js, inbox.js     the page about presence, and the outbox
+//	shared                            the client, status and contacts; names, icons and how elements are drawn
 //
 // It hands out tokens to whoever asks, so it must never be mounted without --dev.
 package demo

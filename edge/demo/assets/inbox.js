@@ -1,5 +1,8 @@
 // What this tab has received: the messages and the position in the outbox are one item of
 // the storage. So a message is neither lost nor shown twice, whenever the tab may end.
+/** @import { Delivery, wire } from "./muster.js" */
+
+/** @typedef {{ kind: "message" | "online" | "missed" | "reset", at: number, from?: string, text?: string }} Received */
 
 const MOST = 50;
 
@@ -7,9 +10,10 @@ export class Inbox {
   #storage;
   #key;
   #changed;
-  /** The newest first: {from, text, at, kind} with kind message, online, missed or reset. */
+  /** The newest first. @type {Received[]} */
   messages = [];
 
+  /** @param {Storage} storage @param {string} key @param {(message: Received) => void} changed */
   constructor(storage, key, changed) {
     this.#storage = storage;
     this.#key = key;
@@ -19,7 +23,7 @@ export class Inbox {
   /** The options for muster.js. */
   get outbox() {
     return {
-      handle: (delivery) => this.#take(delivery),
+      handle: (/** @type {Delivery} */ delivery) => this.#take(delivery),
       position: {
         load: () => this.#load(),
         save() {}, // #take has done it
@@ -33,9 +37,11 @@ export class Inbox {
     return position;
   }
 
+  /** @param {Delivery} delivery */
   #take({ position, entry, gap, reset }) {
-    const message = entry ? read(entry) : reset ? { kind: "reset" } : missed(gap);
-    if (message) this.messages = [{ at: Date.now(), ...message }, ...this.messages].slice(0, MOST);
+    /** @type {Received | undefined} */
+    const message = entry ? read(entry) : reset ? { kind: "reset", at: Date.now() } : gap && missed(gap);
+    if (message) this.messages = [message, ...this.messages].slice(0, MOST);
     this.#storage.setItem(this.#key, JSON.stringify({ position, messages: this.messages }));
     if (message) this.#changed(message);
   }
@@ -47,13 +53,18 @@ export class Inbox {
   }
 }
 
-function read({ type, from, at, body }) {
-  if (type === "notify_when") return { kind: "online", from: String(body?.user), at };
-  return { kind: "message", from, at, text: typeof body?.text === "string" ? body.text : JSON.stringify(body) };
+/** @param {wire.OutboxEntry} entry @returns {Received} */
+function read({ type, from, at = Date.now(), body }) {
+  const { user, text } = Object(body);
+  if (type === "notify_when") return { kind: "online", from: String(user), at };
+  return { kind: "message", from, at, text: typeof text === "string" ? text : JSON.stringify(body) };
 }
 
-/** A gap is worth a line if something was missed, rather than taken by another device. */
+/**
+ * A gap is worth a line if something was missed, rather than taken by another device.
+ * @param {NonNullable<Delivery["gap"]>} gap @returns {Received | undefined}
+ */
 function missed({ from, to, reason }) {
   if (reason !== "ttl" && reason !== "overflow") return undefined;
-  return { kind: "missed", text: `${to - from + 1}`, reason };
+  return { kind: "missed", at: Date.now(), text: `${to - from + 1}` };
 }

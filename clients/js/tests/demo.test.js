@@ -1,0 +1,15 @@
+// The demo's pages run as they are written. Here their types are checked against the client's, and they are linted.
+import { test } from "node:test";
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+
+const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+
+for (const [tool, ...args] of [["tsc"], ["biome", "lint", "--error-on-warnings"]]) {
+  test(`${tool} finds nothing in the demo`, () => {
+    const options = { cwd: path("../../../edge/demo"), encoding: "utf8" };
+    const { status, stdout, stderr } = spawnSync(path(`../node_modules/.bin/${tool}`), args, options);
+    assert.equal(status, 0, stdout + stderr);
+  });
+}

@@ -1,0 +1,30 @@
+// Which conversation is open. It stands in the address, so that links, the back button and a reload work.
+/** @import { Conversation } from "../muster.js" */
+import { muster } from "../shared/session.js";
+
+/**
+ * A group by its room, or another user. Two users have no conversation until one of them has written.
+ * @typedef {{ href: string, to: string | { user: string }, user?: string, conversation?: Conversation }} Place
+ */
+
+/** @param {{ room?: string, user?: string }} of */
+export const hrefOf = ({ room, user }) => (user ? `#@${encodeURIComponent(user)}` : `#${room}`);
+
+/** @returns {Place | undefined} */
+export function currentPlace() {
+  const id = decoded(location.hash.slice(1));
+  const named = id.startsWith("@") ? id.slice(1) : undefined;
+  if (!named && !id.includes(":")) return undefined;
+  const conversation = muster.conversations.find((c) => (named ? c.user === named : c.room === id));
+  const user = named ?? conversation?.user;
+  return { href: hrefOf({ room: id, user }), to: user ? { user } : id, user, conversation };
+}
+
+/** @param {string} text */
+function decoded(text) {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text; // typed by hand
+  }
+}

@@ -1,0 +1,57 @@
+// The user's relations as the server keeps them: contacts, requests, blocks.
+/** @import { Contact } from "../muster.js" */
+import { button } from "./dom.js";
+import { nameOf } from "./people.js";
+import { attempt, muster, redraw } from "./session.js";
+
+/** @type {Map<string, Contact>} */
+export const relations = new Map();
+
+/** @param {Contact | undefined} c */
+export const isContact = (c) => !!c?.subscription && c.subscription !== "none";
+
+export function startContacts() {
+  muster.addEventListener("contact", ({ detail }) => {
+    relations.set(detail.user, detail);
+    redraw();
+  });
+  // What has changed while this tab was away comes as no event.
+  muster.addEventListener("state", () => muster.connected && list().then(redraw, () => {}));
+}
+
+async function list() {
+  const all = await muster.contacts();
+  relations.clear();
+  for (const c of all) relations.set(c.user, c);
+}
+
+/** Lets someone see us and asks to see them: with their yes the two are contacts. @param {string} user */
+export async function befriend(user) {
+  await muster.contact(user, "approve");
+  await muster.contact(user, "subscribe");
+}
+
+/**
+ * A button that does something about a user.
+ * @param {string} label @param {string} user @param {() => Promise<unknown>} action
+ */
+export const about = (label, user, action) =>
+  button(label, () => attempt(action().then(list)), { "aria-label": `${label}: ${nameOf(user)}` });
+
+/** The answers to someone who asks to be a contact. @param {string} user */
+export const answers = (user) => [
+  about("Accept", user, () => befriend(user)),
+  about("Decline", user, () => muster.contact(user, "deny")),
+];
+
+/** What can be done about someone. @param {string} user */
+export function contactButtons(user) {
+  const c = relations.get(user);
+  if (c?.blocked) return [about("Unblock", user, () => muster.unblock(user))];
+  const block = about("Block", user, () => muster.block(user));
+  const remove = () => muster.contact(user, "remove");
+  if (c?.pending_in) return [...answers(user), block];
+  if (c?.pending_out) return [about("Asked · withdraw", user, remove), block];
+  if (isContact(c)) return [about("Remove contact", user, remove), block];
+  return [about("Add contact", user, () => befriend(user)), block];
+}

@@ -1,0 +1,110 @@
+// All the framework that these pages have: h describes elements, and draw makes the page look like them.
+// Strings become text nodes, so what users write is never read as HTML.
+
+/** @typedef {Node | string | false | undefined} Child */
+/** @typedef {Record<string, string | number | boolean | undefined | ((event: Event) => unknown)>} Attributes */
+
+/** @param {string} id */
+export const $ = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+/** @param {string} id */
+export const field = (id) => /** @type {HTMLInputElement} */ ($(id));
+/** @param {string} id */
+export const dialog = (id) => /** @type {HTMLDialogElement} */ ($(id));
+
+/** @param {Child[]} children */
+const present = (children) => children.flatMap((child) => child || []);
+
+/**
+ * @param {string} name a tag and its classes, such as "p.hint"
+ * @param {Attributes} attributes
+ * @param {Child[]} children
+ */
+export function h(name, attributes = {}, ...children) {
+  const [tag, ...classes] = name.split(".");
+  const element = document.createElement(tag);
+  element.classList.add(...classes);
+  for (const [key, value] of Object.entries(attributes)) {
+    if (typeof value === "function") Object.assign(element, { [key]: value });
+    else if (value !== undefined && value !== false) element.setAttribute(key, value === true ? "" : String(value));
+  }
+  element.append(...present(children));
+  return element;
+}
+
+/**
+ * Gives an element these children by changing only what differs, so that focus, selection and scrolling stay.
+ * Children with a data-key are found again wherever they have moved.
+ * @param {Element} parent
+ * @param {Child[]} children
+ */
+export function draw(parent, ...children) {
+  const focused = document.activeElement;
+  reconcile(parent, present(children).map((child) => (typeof child === "string" ? new Text(child) : child)));
+  if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus({ preventScroll: true });
+}
+
+/** Of the items of long lists. @type {WeakMap<Node, { inputs: unknown[], make: () => HTMLElement }>} */
+const recipes = new WeakMap();
+
+/**
+ * An item of a long list, as a child for draw: it is only made again when one of its inputs is another.
+ * @param {string} key @param {unknown[]} inputs @param {() => HTMLElement} make
+ */
+export function item(key, inputs, make) {
+  const placeholder = h("li", { "data-key": key });
+  recipes.set(placeholder, { inputs, make });
+  return placeholder;
+}
+
+/** @param {Node} node @param {number} place */
+const keyOf = (node, place) => `${node.nodeName} ${(node instanceof HTMLElement && node.dataset.key) || place}`;
+
+/** @param {Element} parent @param {Node[]} wanted */
+function reconcile(parent, wanted) {
+  const before = new Map([...parent.childNodes].map((node, i) => [keyOf(node, i), node]));
+  const after = new Set(wanted.map((node, i) => update(before.get(keyOf(node, i)), node)));
+  for (const node of [...parent.childNodes]) if (!after.has(node)) node.remove();
+  let next = parent.firstChild;
+  for (const node of after) {
+    if (node === next) next = next.nextSibling;
+    else parent.insertBefore(node, next);
+  }
+}
+
+/** @param {Node | undefined} node @param {Node} wanted */
+function update(node, wanted) {
+  const recipe = recipes.get(wanted);
+  if (!recipe || !(wanted instanceof HTMLElement)) return patch(node, wanted);
+  if (node && recipes.get(node)?.inputs.every((input, i) => input === recipe.inputs[i])) return node;
+  const made = recipe.make();
+  made.dataset.key = wanted.dataset.key;
+  const shown = patch(node, made);
+  recipes.set(shown, recipe);
+  return shown;
+}
+
+/** @param {Node | undefined} node @param {Node} wanted */
+function patch(node, wanted) {
+  if (!node) return wanted;
+  if (node.nodeValue !== wanted.nodeValue) node.nodeValue = wanted.nodeValue;
+  if (!(node instanceof Element && wanted instanceof Element)) return node;
+  for (const name of node.getAttributeNames()) if (!wanted.hasAttribute(name)) node.removeAttribute(name);
+  for (const { name, value } of wanted.attributes) {
+    if (node.getAttribute(name) !== value) node.setAttribute(name, value);
+  }
+  if (node instanceof HTMLElement && wanted instanceof HTMLElement) node.onclick = wanted.onclick;
+  reconcile(node, [...wanted.childNodes]);
+  return node;
+}
+
+/** @param {string} label @param {() => unknown} onclick @param {Attributes} more */
+export const button = (label, onclick, more = {}) => h("button.small", { type: "button", onclick, ...more }, label);
+
+/** Text for screen readers alone. @param {string} text */
+export const unseen = (text) => h("span.unseen", {}, text);
+
+/** A handler for a form that stays on the page. @param {() => unknown} action */
+export const submitted = (action) => (/** @type {Event} */ event) => {
+  event.preventDefault();
+  action();
+};

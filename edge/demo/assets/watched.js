@@ -1,0 +1,89 @@
+// The people whom the page about presence watches. They stand in its address.
+import { about, contactButtons } from "./shared/contacts.js";
+import { $, draw, field, h, submitted } from "./shared/dom.js";
+import { icon } from "./shared/icons.js";
+import { NO_NAME, avatar, devices, idOf, nameOf, stateLine, statusText, typing } from "./shared/people.js";
+import { attempt, complain, me, muster, peer, redraw } from "./shared/session.js";
+
+const AWAITED = `muster.${me}.awaited`;
+/** Those of whose coming this user is to be told. @type {Set<string>} */
+const awaited = new Set(JSON.parse(sessionStorage.getItem(AWAITED) ?? "[]"));
+
+export function startWatched() {
+  const named = new URLSearchParams(location.search).get("watch") ?? peer;
+  muster.watch(named.split(",").map(decodeURIComponent).filter((user) => user && user !== me));
+  $("add-form").onsubmit = submitted(() => {
+    const user = idOf(field("add-name").value);
+    if (!user || user === me) return complain(user ? "That is you." : NO_NAME);
+    field("add-name").value = "";
+    muster.watch(user);
+    keepWatched();
+  });
+}
+
+function keepWatched() {
+  const url = new URL(location.href);
+  url.searchParams.set("watch", muster.watched.map(encodeURIComponent).join(",")); // ids may hold commas
+  history.replaceState(null, "", url);
+  redraw();
+}
+
+/** @param {string} user */
+function unwatch(user) {
+  muster.unwatch(user);
+  keepWatched();
+  $("add-name").focus();
+}
+
+/** @param {string} user @param {boolean} on */
+export function keepAwaited(user, on) {
+  if (on) awaited.add(user);
+  else awaited.delete(user);
+  sessionStorage.setItem(AWAITED, JSON.stringify([...awaited]));
+}
+
+export function drawWatched() {
+  const rows = muster.watched.map(person);
+  draw($("people"), ...rows, !rows.length && h("li.hint", {}, "Nobody. Add a name above; it need not exist yet."));
+}
+
+/** @param {string} user */
+function person(user) {
+  const p = muster.presence(user);
+  const remove = { type: "button", "aria-label": `Stop watching ${nameOf(user)}`, onclick: () => unwatch(user) };
+  return h(p?.stale ? "li.person.stale" : "li.person", { "data-key": user, "data-user": user, "data-state": p?.state },
+    avatar(user, p?.state),
+    h("div.what", {},
+      h("p.name", {}, nameOf(user), ...devices(p)),
+      h("p.line", {}, muster.isTyping(user) ? typing("typing") : stateLine(p)),
+      h("p.text", {}, statusText(p)),
+      h("p.actions", {}, ...contactButtons(user), p?.state === "offline" && expect(user))),
+    writeTo(user),
+    h("button.icon-button.remove", remove, icon("close")));
+}
+
+/** To be told, wherever this user is by then, when someone comes. @param {string} user */
+function expect(user) {
+  const on = !awaited.has(user);
+  const ask = () => (on ? muster.notifyWhen(user) : muster.endNotifyWhen(user)).then(() => keepAwaited(user, on));
+  return about(on ? "Tell me when here" : "Tell me no more", user, ask);
+}
+
+/** A form for a note, which waits in the outbox of a user who is away. @param {string} user */
+function writeTo(user) {
+  const input = /** @type {HTMLInputElement} */ (h("input.type-to", {
+    "aria-label": `Note for ${nameOf(user)}`,
+    placeholder: `Note for ${nameOf(user)}`,
+    autocomplete: "off",
+    maxlength: 200,
+    oninput: () => muster.typing({ user, stop: !input.value }),
+    onblur: () => muster.typing({ user, stop: true }),
+  }));
+  const publish = () => {
+    const text = input.value.trim();
+    muster.typing({ user, stop: true });
+    if (text) attempt(muster.publish(user, { text }).then(() => input.value.trim() === text && (input.value = "")));
+  };
+  const send = h("button.icon-button", { "aria-label": `Send to ${nameOf(user)}` }, icon("send"));
+  return h("form.write", { onsubmit: submitted(publish) }, input, send);
+}
