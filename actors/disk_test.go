@@ -1,6 +1,8 @@
 package actors
 
 import (
+	"bytes"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -24,6 +26,9 @@ type disk struct {
 	lost   uint64        // how often history was lost
 	asked  []func(error) // of Confirm, while silent
 	silent bool
+
+	hasty bool   // a defect: what is held is reported as committed
+	drops []byte // a defect: rows with this prefix are not stored
 }
 
 type diskShard struct {
@@ -52,9 +57,13 @@ func (d *disk) Propose(shard uint32, term, seq uint64, at int64, writes []Write)
 	case seq != s.seq+1 || at < s.at && s.at-at < jump.Milliseconds() || len(writes) == 0:
 		panic("a proposal out of order, before its time or of nothing")
 	}
-	s.seq, s.at = seq, at
+	if s.seq, s.at = seq, at; d.drops != nil {
+		writes = slices.DeleteFunc(slices.Clone(writes), func(w Write) bool { return bytes.HasPrefix(w.Key, d.drops) })
+	}
 	s.flying = append(s.flying, proposed{seq, writes})
 	switch {
+	case d.held && d.hasty:
+		d.node.Committed(shard, term, seq, s.index)
 	case d.held:
 	case d.delay > 0:
 		time.AfterFunc(d.delay, func() { d.commit(shard, term, seq) })

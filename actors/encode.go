@@ -68,8 +68,9 @@ func (s *shardActor) proposeTransfer(p *proposal, stored row.StoredTransfer) {
 func (s *shardActor) showUncommitted(p *proposal, from int) {
 	for _, w := range p.writes[from:] {
 		if w.End == nil && row.ReadUncommitted(w.Key) {
-			s.uncommittedRows[string(w.Key)] = uncommittedRow{s.seq + 1, w.Value}
-			p.uncommitted = append(p.uncommitted, string(w.Key))
+			key := string(w.Key)
+			p.uncommitted = append(p.uncommitted, shownRow{key, s.uncommittedRows[key]})
+			s.uncommittedRows[key] = uncommittedRow{s.seq + 1, w.Value}
 		}
 	}
 }

@@ -14,10 +14,12 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+	"google.golang.org/protobuf/proto"
 
 	"muster/actors/actorstest"
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/clients/wire"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -52,6 +54,7 @@ type testEdge struct {
 	changed   func(watcher, user, what string) // nil: nobody hears of what watchers are shown
 	boxes     []string                         // what conns were delivered
 	batches   int
+	entries   []*wire.RoomMessage // that rooms have said
 }
 
 func newTestEdge(t testing.TB, name string) *testEdge {
@@ -255,6 +258,10 @@ func (e *testEdge) take(p *port, d *link.Down) {
 			return
 		}
 		e.told = append(e.told, fmt.Sprintf("close %s/%d %d", b.Close.User, b.Close.Conn, b.Close.Code))
+	case *link.Down_Said:
+		push := &wire.Push{}
+		_ = proto.Unmarshal(b.Said.Push, push)
+		e.entries = append(e.entries, push.Messages...)
 	case *link.Down_Admission:
 		e.told = append(e.told, fmt.Sprintf("%s expels %v", b.Admission.Room, b.Admission.Expelled))
 	case *link.Down_Again:

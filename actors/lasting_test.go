@@ -23,12 +23,18 @@ import (
 func (e *testEdge) tell(room string, c *wire.Command) uint64 { return e.tellAs("", room, c) }
 
 func (e *testEdge) tellAs(user, room string, c *wire.Command) uint64 {
+	a := e.roomAct(user, room, c)
+	e.send(&link.Up{Shard: link.ShardOf(app, link.KindRoom, room), Body: &link.Up_Act{Act: a}})
+	return a.Call
+}
+
+// roomAct is a command for a room, with a new client id.
+func (e *testEdge) roomAct(user, room string, c *wire.Command) *link.Act {
 	said, _ := proto.Marshal(c)
 	id := binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixMilli())<<16)
 	a := &link.Act{Call: e.call(), App: app, User: user, Room: room, What: &link.Act_Command{Command: said}}
 	a.Id = binary.BigEndian.AppendUint64(id, a.Call)
-	e.send(&link.Up{Shard: link.ShardOf(app, link.KindRoom, room), Body: &link.Up_Act{Act: a}})
-	return a.Call
+	return a
 }
 
 // replied is what a room has answered.
@@ -231,5 +237,32 @@ func TestLargeStepIsOneProposal(t *testing.T) {
 		d.hold(false)
 		pass(2 * time.Second)
 		e.replied(call)
+	})
+}
+
+// A message that finds the disk full is taken back, and those before it that are still on their way stay what they are.
+func TestRefusedMessageLeavesEarlierOnes(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e, room := c.edges[0], "team:a"
+		send := func(body string) uint64 {
+			defer synctest.Wait()
+			return e.tell(room, &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{Body: body}}})
+		}
+		history := &wire.Command{Method: &wire.Command_History{History: &wire.History{}}}
+		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{}}}))
+		d.hold(true)
+		first := send("1")
+		d.refuse(ErrNoRoom)
+		send("2")
+		look := e.roomAct("", room, history) // reads the room back, and writes nothing
+		look.Id = nil
+		e.send(&link.Up{Shard: roomShardOf(room), Body: &link.Up_Act{Act: look}})
+		synctest.Wait()
+		d.refuse(nil)
+		d.hold(false)
+		pass(3 * time.Second)
+		if a, b := e.replied(first).GetSend().Offset, e.replied(send("3")).GetSend().Offset; a != 2 || b != 3 {
+			t.Errorf("acknowledged as %d and %d: %v", a, b, e.replied(e.tell(room, history)))
+		}
 	})
 }

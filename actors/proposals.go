@@ -36,7 +36,7 @@ type proposal struct {
 	writes      []Write // until the store has taken them
 	users       []*userRecords
 	obsolete    []Write     // of writes, what is not for anybody who waits
-	uncommitted []string    // keys of rows that are looked up before the commit
+	uncommitted []shownRow  // rows that are looked up before the commit
 	transfers   []*transfer // to be sent when it is committed
 	events      uint64      // the last event in it; 0: none
 	counted     bool        // it changes the counters
@@ -50,6 +50,12 @@ type proposal struct {
 type uncommittedRow struct {
 	seq   uint64
 	value []byte
+}
+
+// shownRow is the key of such a row, and what an earlier proposal had shown under it; seq 0: nothing.
+type shownRow struct {
+	key    string
+	before uncommittedRow
 }
 
 // proposals is what an open shard has asked of its store.
@@ -216,8 +222,8 @@ func (s *shardActor) propose(p *proposal, now time.Time) error {
 		p.writes = p.writes[n:]
 	}
 	s.enqueueProposal(p, now)
-	for _, k := range p.uncommitted {
-		s.uncommittedRows[k] = uncommittedRow{p.seq, s.uncommittedRows[k].value}
+	for _, r := range p.uncommitted {
+		s.uncommittedRows[r.key] = uncommittedRow{p.seq, s.uncommittedRows[r.key].value}
 	}
 	if s.submit(); !s.full {
 		for _, t := range p.transfers {
@@ -232,8 +238,10 @@ func (s *shardActor) propose(p *proposal, now time.Time) error {
 		s.addInFlight(-p.size)
 	}
 	s.inFlight = s.inFlight[:first]
-	for _, k := range p.uncommitted {
-		delete(s.uncommittedRows, k)
+	for _, r := range slices.Backward(p.uncommitted) {
+		if s.uncommittedRows[r.key] = r.before; r.before.seq == 0 {
+			delete(s.uncommittedRows, r.key)
+		}
 	}
 	for _, u := range slices.Backward(p.users) {
 		u.queue.proposed = slices.DeleteFunc(u.queue.proposed, func(other *userRecords) bool { return u == other })
@@ -361,9 +369,9 @@ func (s *shardActor) committed(m commit, now time.Time) {
 		if p.byCommand {
 			s.node.bytesInFlight.took.Store(now.UnixMilli() - p.at)
 		}
-		for _, k := range p.uncommitted {
-			if s.uncommittedRows[k].seq == p.seq {
-				delete(s.uncommittedRows, k)
+		for _, r := range p.uncommitted {
+			if s.uncommittedRows[r.key].seq == p.seq {
+				delete(s.uncommittedRows, r.key)
 			}
 		}
 		for _, u := range p.users {

@@ -325,7 +325,7 @@ func defects() (all []injected.Bug) {
 			return "", ""
 		}})
 	}
-	return all
+	return append(all, talkDefects()...)
 }
 
 // TestSeveralBugs shows that each broken rule is noticed.

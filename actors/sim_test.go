@@ -145,32 +145,50 @@ func (s *sim) step() {
 		s.note("%s will panic", u)
 		s.crash(u)
 	case 11:
-		shard := shardOf([]string{user, steady}[s.rng.IntN(2)])
-		s.note("shard actor %d panics", shard)
-		synctest.Wait()
-		s.node.shards[shard].core = nil
-		s.node.post(shard, presence.Cluster{})
+		s.panicShard(shardOf([]string{user, steady}[s.rng.IntN(2)]))
 	case 12:
-		on := s.rng.IntN(2) == 0
-		s.note("commits are held: %v", on)
-		s.disk.hold(on)
+		s.holdCommits()
 	case 13:
-		err := []error{nil, ErrNoRoom, ErrBusy}[s.rng.IntN(3)]
-		s.note("the store refuses: %v", err)
-		s.disk.refuse(err)
+		s.refuseCommits()
 	case 14:
-		shard := shardOf([]string{user, steady}[s.rng.IntN(2)])
-		s.note("shard %d loses its term", shard)
-		s.disk.lose(shard, true)
+		s.loseTerm(shardOf([]string{user, steady}[s.rng.IntN(2)]))
 	case 15, 16:
 		s.said[user]++
 		s.note("%s says %d", user, s.said[user])
 		s.sayings = append(s.sayings, saying{user, s.said[user], s.edges[0].setClaim(user, "says", fmt.Sprint(s.said[user]), 0)})
 	default:
-		d := []time.Duration{time.Millisecond, 300 * time.Millisecond, 2 * time.Second, 7 * time.Second}[s.rng.IntN(4)]
-		s.note("%v pass", d)
-		pass(d)
+		s.wait()
 	}
+}
+
+func (s *sim) panicShard(shard uint32) {
+	s.note("shard actor %d panics", shard)
+	synctest.Wait()
+	s.node.shards[shard].core = nil
+	s.node.post(shard, presence.Cluster{})
+}
+
+func (s *sim) holdCommits() {
+	on := s.rng.IntN(2) == 0
+	s.note("commits are held: %v", on)
+	s.disk.hold(on)
+}
+
+func (s *sim) refuseCommits() {
+	err := []error{nil, ErrNoRoom, ErrBusy}[s.rng.IntN(3)]
+	s.note("the store refuses: %v", err)
+	s.disk.refuse(err)
+}
+
+func (s *sim) loseTerm(shard uint32) {
+	s.note("shard %d loses its term", shard)
+	s.disk.lose(shard, true)
+}
+
+func (s *sim) wait() {
+	d := []time.Duration{time.Millisecond, 300 * time.Millisecond, 2 * time.Second, 7 * time.Second}[s.rng.IntN(4)]
+	s.note("%v pass", d)
+	pass(d)
 }
 
 func (s *sim) hide(user string, on bool) {
