@@ -364,7 +364,7 @@ func (c *campaign) settle(ctx context.Context) verdict {
 	defer cancel()
 	for c.load.missing()+c.load.ledger.behind() > 0 && pause(patience, poll) {
 	}
-	c.load.standing(patience, c.roomsThatLast())
+	c.load.standing(ctx, c.roomsThatLast(), c.opt.Settle)
 	return v
 }
 

@@ -241,16 +241,19 @@ func (t *talker) failed(what string, err error) {
 	t.l.note(func() { t.l.crashes = append(t.l.crashes, fmt.Sprintf("%v: %s %s: %v", t.l.now(), t.name, what, err)) })
 }
 
-// standing compares, when all is quiet, what servers say of rooms that last with what is known.
-func (l *load) standing(ctx context.Context, rooms int) {
+// standing compares, when all is quiet, what servers say of rooms that last with what is known. Each room has its
+// patience: with one for all, a slow machine would have the last ones unlisted without asking.
+func (l *load) standing(ctx context.Context, rooms int, patience time.Duration) {
 	var all sync.WaitGroup
 	for part := range callers {
 		all.Go(func() {
 			for i := part; i < rooms; i += callers {
+				ctx, cancel := context.WithTimeout(ctx, patience)
 				l.roomStands(ctx, fmt.Sprint("talk:", i))
 				for n := range talkRoom {
 					l.userStands(ctx, fmt.Sprint("talk:", i), fmt.Sprintf("t%d-%d", i, n))
 				}
+				cancel()
 			}
 		})
 	}
