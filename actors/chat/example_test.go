@@ -1,0 +1,39 @@
+package chat_test
+
+import (
+	"fmt"
+	"time"
+
+	"muster/actors/actorstest"
+	"muster/actors/chat"
+	"muster/clients/wire"
+)
+
+// Ann makes a room and writes. All that the room knows is in the rows that its steps return.
+func Example() {
+	noon, rows := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC), actorstest.Table{}
+	room := chat.Restore("team:a", rows, 1)
+	ann := func(c *wire.Command, id chat.ID) chat.Output {
+		out := room.Step(noon, &chat.Input{User: "ann", Wire: c, ID: id}, rows)
+		rows.Put(out.Puts)
+		return out
+	}
+
+	create := &wire.RoomCreate{Kind: "team", Members: []string{"bob"}}
+	made := ann(&wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: create}}, chat.ID{})
+	fmt.Println("lists to be told:", len(made.Tells))
+
+	send := &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{Body: `"hello"`}}}
+	id := chat.ID{0x01, 0x9b, 0x79, 0x6d, 0xd6, 0x00} // made at noon
+	for range 2 {
+		out := ann(send, id)
+		fmt.Println("offset:", out.Reply.Wire.GetSend().GetOffset(), "new entries:", len(out.Said))
+	}
+
+	fmt.Println("unread:", chat.Restore("team:a", rows, 1).Conversation("bob", rows).Unread)
+	// Output:
+	// lists to be told: 2
+	// offset: 2 new entries: 1
+	// offset: 2 new entries: 0
+	// unread: 1
+}
