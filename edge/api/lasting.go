@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/google/uuid"
@@ -16,6 +17,14 @@ import (
 // AsUser is in whose name an application asks.
 type AsUser struct {
 	User string `query:"user" maxLength:"128" doc:"In whose name; absent: the application's own"`
+}
+
+// Resolve implements huma.Resolver. An empty name, as an unset variable leaves it, would have the application's rights.
+func (c *AsUser) Resolve(ctx huma.Context) []error {
+	if u := ctx.URL(); slices.Contains(u.Query()["user"], "") {
+		return []error{&huma.ErrorDetail{Location: "query.user", Message: "is empty; name one, or leave it out"}}
+	}
+	return nil
 }
 
 func (c *AsUser) users() []*string {

@@ -1,0 +1,31 @@
+package api
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
+
+// inTeam makes the room team:a of ann and bob, and returns what calls its paths and wants a part of the answer.
+func inTeam(t *testing.T) func(method, path, body, want string) {
+	a := newAPI(t, newFake(t))
+	if w := do(a, newRequest("POST", "/v1/rooms", `{"room":"team:a","members":["ann","bob"]}`)); w.Code != 200 {
+		t.Fatal(w.Body)
+	}
+	return func(method, path, body, want string) {
+		t.Helper()
+		w := do(a, newRequest(method, "/v1/rooms/team:a"+path, body))
+		if !strings.Contains(w.Body.String(), want) || want == "" && w.Code != http.StatusOK {
+			t.Errorf("%s %s %s: %d %s, want %s", method, path, body, w.Code, w.Body, want)
+		}
+	}
+}
+
+// An unset variable does not give a user the rights of the application.
+func TestEmptyUser(t *testing.T) {
+	call := inTeam(t)
+	call("POST", "/messages?user=ann", `{"body":"mine"}`, "")
+	call("DELETE", "/messages/2?user=", "", "BAD_REQUEST")
+	call("GET", "/messages?user", "", "BAD_REQUEST")
+	call("GET", "/messages?user=bob", "", `"mine"`)
+}
