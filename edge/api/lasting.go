@@ -75,6 +75,12 @@ type historyRequest struct {
 	Oldest  bool   `query:"oldest" doc:"From the beginning"`
 }
 
+// Resolve implements huma.Resolver. After 0 is the beginning, as over the socket, unless another place is named.
+func (r *historyRequest) Resolve(ctx huma.Context) []error {
+	r.Oldest = r.Oldest || ctx.Query("after") != "" && r.Before|r.ReplyTo == 0
+	return r.AsUser.Resolve(ctx)
+}
+
 type membersRequest struct {
 	LastingPath
 	After  string `query:"after" maxLength:"128" doc:"Continue after this id"`

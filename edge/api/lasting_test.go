@@ -29,3 +29,12 @@ func TestEmptyUser(t *testing.T) {
 	call("GET", "/messages?user", "", "BAD_REQUEST")
 	call("GET", "/messages?user=bob", "", `"mine"`)
 }
+
+// Who reads on from the last offset that it has seen begins with 0.
+func TestAfterZero(t *testing.T) {
+	call := inTeam(t)
+	call("POST", "/messages", `{"body":1}`, "")
+	call("GET", "/messages?after=0&limit=1", "", `"from":1,"to":1`)
+	call("GET", "/messages?limit=1", "", `"from":2,"to":2`)
+	call("GET", "/messages?after=0&before=2", "", `"from":1,"to":1`)
+}
