@@ -84,6 +84,7 @@ var rules = map[string]rule{
 		thirdParty: []string{
 			"github.com/coder/websocket", "github.com/golang-jwt/jwt", "github.com/MicahParks/",
 			"github.com/prometheus/client_golang", "github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",
+			"github.com/go-faster/jx",
 			"github.com/danielgtaylor/huma", "google.golang.org/protobuf", "golang.org/x/sys", "golang.org/x/time/rate",
 			"golang.org/x/net/idna", "golang.org/x/sync", "github.com/google/uuid", "github.com/oklog/ulid",
 		},

@@ -38,3 +38,13 @@ func TestAfterZero(t *testing.T) {
 	call("GET", "/messages?limit=1", "", `"from":2,"to":2`)
 	call("GET", "/messages?after=0&before=2", "", `"from":1,"to":1`)
 }
+
+// Names of fields count in any case, as in all other calls. Those in the application's own JSON stay as they are.
+func TestNamesInAnyCase(t *testing.T) {
+	call := inTeam(t)
+	call("POST", "/members/remove", `{"Users":["bob"],"Ban":true}`, "")
+	call("GET", "/members?banned=true", "", `"bob"`)
+	call("POST", "", `{"Settings":{"JOIN":"everyone"}}`, `"join":"everyone"`)
+	call("POST", "", `{"Document":{"Public":{"Name":"<A>"}}}`, `"public":{"Name":"`)
+	call("POST", "/messages", `{"body":1,"Body":2}`, "given twice")
+}

@@ -4,9 +4,11 @@ import (
 	_ "embed"
 	"encoding/json"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/go-faster/jx"
 	"google.golang.org/protobuf/proto"
 
 	"muster/clients/wire"
@@ -34,7 +36,31 @@ type command[T any, M spoken[T]] struct{ of M }
 // UnmarshalJSON implements json.Unmarshaler.
 func (c *command[T, M]) UnmarshalJSON(b []byte) error {
 	c.of = new(T)
+	var lower jx.Encoder
+	if err := schemaNamed(c.of).lowerNames(&lower, jx.DecodeBytes(b)); err == nil {
+		b = lower.Bytes()
+	} // else Decode says better what is wrong
 	return wire.Decode(b, c.of)
+}
+
+// lowerNames copies a value with the names of its fields in lower case, but for those in the application's own JSON.
+// The schema takes them in any case, as it does in all calls, and the protocol would pass over them.
+func (m *messageSchema) lowerNames(to *jx.Encoder, from *jx.Decoder) error {
+	if m != nil && m.Message != "" {
+		m = messageSchemas()[m.Message]
+	}
+	if m == nil || m.Properties == nil || from.Next() != jx.Object {
+		value, err := from.Raw()
+		to.Raw(value)
+		return err
+	}
+	to.ObjStart()
+	defer to.ObjEnd()
+	return from.Obj(func(from *jx.Decoder, name string) error {
+		name = strings.ToLower(name)
+		to.FieldStart(name)
+		return m.Properties[name].lowerNames(to, from)
+	})
 }
 
 // Schema implements huma.SchemaProvider.
@@ -90,7 +116,11 @@ var messageSchemas = sync.OnceValue(func() (all map[string]*messageSchema) {
 // schemaOf is the schema of a message. More may come with later versions of an answer, and nothing else goes into a
 // request.
 func schemaOf(m proto.Message, more bool) *huma.Schema {
-	return messageSchemas()[string(m.ProtoReflect().Descriptor().Name())].schema(more)
+	return schemaNamed(m).schema(more)
+}
+
+func schemaNamed(m proto.Message) *messageSchema {
+	return messageSchemas()[string(m.ProtoReflect().Descriptor().Name())]
 }
 
 func (m *messageSchema) schema(more bool) *huma.Schema {
