@@ -1060,11 +1060,11 @@ export interface RoomSettings {
     /** How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that. */
     keep_bytes?: number;
     /** Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone. */
-    join?: "invite" | "everyone";
+    join?: "invite" | "ask" | "friends" | "everyone";
     /** Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may. */
-    enter?: string;
+    enter?: "members" | "moderators" | "everyone";
     /** What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later. */
-    history?: string;
+    history?: "all" | "since_join";
     /** How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that. */
     max_members?: number;
 }

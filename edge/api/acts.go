@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"reflect"
@@ -97,9 +98,19 @@ func (a *API) acts() {
 func (a *API) leaveWordsToTable() {
 	schemas := a.huma.OpenAPI().Components.Schemas
 	for _, body := range []any{statusRequestBody{}, claimRequestBody{}, notifyWhenRequestBody{}, publishRequestBody{}} {
-		for _, field := range schemas.Schema(reflect.TypeOf(body), false, "").Properties {
-			field.Enum = nil
+		takeAnyWord(schemas.Schema(reflect.TypeOf(body), false, ""))
+	}
+	for _, path := range a.huma.OpenAPI().Paths {
+		if op := cmp.Or(path.Post, path.Put); op != nil && op.RequestBody != nil {
+			takeAnyWord(op.RequestBody.Content["application/json"].Schema) // a command; other bodies are references
 		}
+	}
+}
+
+func takeAnyWord(s *huma.Schema) {
+	s.Enum = nil
+	for _, field := range s.Properties {
+		takeAnyWord(field)
 	}
 }
 

@@ -4,6 +4,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"muster/clients/wire"
+	"muster/edge/request"
 )
 
 // inTeam makes the room team:a of ann and bob, and returns what calls its paths and wants a part of the answer.
@@ -47,4 +50,28 @@ func TestNamesInAnyCase(t *testing.T) {
 	call("POST", "", `{"Settings":{"JOIN":"everyone"}}`, `"join":"everyone"`)
 	call("POST", "", `{"Document":{"Public":{"Name":"<A>"}}}`, `"public":{"Name":"`)
 	call("POST", "/messages", `{"body":1,"Body":2}`, "given twice")
+}
+
+// HTTP takes the words that a socket takes, and schemas and types list them all.
+func TestWordsOfRooms(t *testing.T) {
+	call := inTeam(t)
+	call("POST", "", `{"settings":{"join":"ask"}}`, `"join":"ask"`)
+	call("POST", "", `{"settings":{"join":"friends","send":""}}`, `"join":"friends"`)
+	call("POST", "/members", `{"users":["cat"],"role":""}`, "")
+	call("POST", "/members", `{"users":["cat"],"role":"king"}`, "want member, moderator or owner")
+	for name, field := range messageSchemas()["RoomSettings"].Properties {
+		if field.Type != "string" {
+			continue
+		}
+		m := new(wire.RoomSettings)
+		_ = wire.Decode([]byte(`{"`+name+`":"?"}`), m)
+		_, wanted, _ := strings.Cut(request.Settings("team", m).Message, "want ")
+		listed := ""
+		for _, word := range field.Enum {
+			listed += ", " + word.(string)
+		}
+		if listed != ", "+strings.Replace(wanted, " or ", ", ", 1) {
+			t.Errorf("%s: listed are %v; want %s", name, field.Enum, wanted)
+		}
+	}
 }
