@@ -89,16 +89,6 @@ type membersRequest struct {
 	Asking bool   `query:"asking" doc:"Those who ask to join instead"`
 }
 
-type addRequest struct {
-	LastingPath
-	Body inRoom[wire.RoomAdd, *wire.RoomAdd]
-}
-
-type removeRequest struct {
-	LastingPath
-	Body inRoom[wire.RoomRemove, *wire.RoomRemove]
-}
-
 func (a *API) lasting() {
 	tags := []string{"rooms that last"}
 	handle(a, huma.Operation{
@@ -251,36 +241,6 @@ func (a *API) listMembers(
 	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}})
 	out.of = r.GetRoomMembers()
 	return out, err
-}
-
-func (a *API) addMembers(ctx context.Context, in *addRequest) (out reply[wire.RoomState, *wire.RoomState], err error) {
-	m := in.Body.of
-	m.Room = in.Room
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}})
-	out.of = r.GetRoomAdd()
-	return out, err
-}
-
-func (a *API) removeMembers(
-	ctx context.Context, in *removeRequest,
-) (out reply[wire.RoomState, *wire.RoomState], err error) {
-	m := in.Body.of
-	m.Room = in.Room
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
-	out.of = r.GetRoomRemove()
-	return out, err
-}
-
-type muteRequest struct {
-	LastingPath
-	Body inRoom[wire.RoomMute, *wire.RoomMute]
-}
-
-func (a *API) muteMembers(ctx context.Context, in *muteRequest) (empty, error) {
-	m := in.Body.of
-	m.Room = in.Room
-	_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
-	return empty{}, err
 }
 
 func (a *API) joinRoom(ctx context.Context, in *LastingPath) (out reply[wire.RoomState, *wire.RoomState], err error) {

@@ -75,3 +75,17 @@ func TestWordsOfRooms(t *testing.T) {
 		}
 	}
 }
+
+func TestBadMemberSpoilsItsRowOnly(t *testing.T) {
+	call := inTeam(t)
+	const users = `{"users":["cat"," x",42,"\ud83d","dan"]`
+	for _, c := range [][2]string{{"", "}"}, {"/mute", `,"until":4000000000000}`}, {"/remove", "}"}} {
+		call("POST", "/members"+c[0], users+c[1], `"results":[{"user":"cat"},{"user":" x","error":{"code":107`)
+		if c[0] == "" {
+			call("GET", "", "", `"members":4`)
+		}
+	}
+	call("GET", "", "", `"members":2`)
+	call("POST", "/members", `{"users":[" x"]}`, "is no user's id")
+	call("POST", "/members", `{"users":["cat"]}`, `"members":3`)
+}

@@ -2169,14 +2169,23 @@ paths:
                       type: boolean
                     enter:
                       description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                      enum:
+                        - members
+                        - moderators
+                        - everyone
                       type: string
                     history:
                       description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                      enum:
+                        - all
+                        - since_join
                       type: string
                     join:
                       description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                       enum:
                         - invite
+                        - ask
+                        - friends
                         - everyone
                       type: string
                     keep_bytes:
@@ -2261,14 +2270,23 @@ paths:
                         type: boolean
                       enter:
                         description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        enum:
+                          - members
+                          - moderators
+                          - everyone
                         type: string
                       history:
                         description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        enum:
+                          - all
+                          - since_join
                         type: string
                       join:
                         description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
+                          - ask
+                          - friends
                           - everyone
                         type: string
                       keep_bytes:
@@ -2528,14 +2546,23 @@ paths:
                         type: boolean
                       enter:
                         description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        enum:
+                          - members
+                          - moderators
+                          - everyone
                         type: string
                       history:
                         description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        enum:
+                          - all
+                          - since_join
                         type: string
                       join:
                         description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
+                          - ask
+                          - friends
                           - everyone
                         type: string
                       keep_bytes:
@@ -2648,14 +2675,23 @@ paths:
                       type: boolean
                     enter:
                       description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                      enum:
+                        - members
+                        - moderators
+                        - everyone
                       type: string
                     history:
                       description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                      enum:
+                        - all
+                        - since_join
                       type: string
                     join:
                       description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                       enum:
                         - invite
+                        - ask
+                        - friends
                         - everyone
                       type: string
                     keep_bytes:
@@ -2740,14 +2776,23 @@ paths:
                         type: boolean
                       enter:
                         description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        enum:
+                          - members
+                          - moderators
+                          - everyone
                         type: string
                       history:
                         description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        enum:
+                          - all
+                          - since_join
                         type: string
                       join:
                         description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
+                          - ask
+                          - friends
                           - everyone
                         type: string
                       keep_bytes:
@@ -2961,14 +3006,23 @@ paths:
                         type: boolean
                       enter:
                         description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        enum:
+                          - members
+                          - moderators
+                          - everyone
                         type: string
                       history:
                         description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        enum:
+                          - all
+                          - since_join
                         type: string
                       join:
                         description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
+                          - ask
+                          - friends
                           - everyone
                         type: string
                       keep_bytes:
@@ -3185,7 +3239,10 @@ paths:
                 users:
                   description: At most 1,000.
                   items:
-                    type: string
+                    anyOf:
+                      - type: string
+                      - description: Anything else is answered with an error of its own
+                  maxItems: 1000
                   type: array
               required:
                 - users
@@ -3233,6 +3290,11 @@ paths:
                   muted_until:
                     description: Until when this user may not write.
                     type: integer
+                  results:
+                    description: One per user named
+                    items:
+                      $ref: "#/components/schemas/Result"
+                    type: array
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -3251,14 +3313,23 @@ paths:
                         type: boolean
                       enter:
                         description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        enum:
+                          - members
+                          - moderators
+                          - everyone
                         type: string
                       history:
                         description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        enum:
+                          - all
+                          - since_join
                         type: string
                       join:
                         description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
+                          - ask
+                          - friends
                           - everyone
                         type: string
                       keep_bytes:
@@ -3352,7 +3423,10 @@ paths:
                 users:
                   description: At most 1,000.
                   items:
-                    type: string
+                    anyOf:
+                      - type: string
+                      - description: Anything else is answered with an error of its own
+                  maxItems: 1000
                   type: array
               required:
                 - users
@@ -3363,7 +3437,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/Empty"
+                $ref: "#/components/schemas/Results"
           description: OK
         default:
           content:
@@ -3433,7 +3507,10 @@ paths:
                 users:
                   description: At most 1,000.
                   items:
-                    type: string
+                    anyOf:
+                      - type: string
+                      - description: Anything else is answered with an error of its own
+                  maxItems: 1000
                   type: array
               required:
                 - users
@@ -3481,6 +3558,11 @@ paths:
                   muted_until:
                     description: Until when this user may not write.
                     type: integer
+                  results:
+                    description: One per user named
+                    items:
+                      $ref: "#/components/schemas/Result"
+                    type: array
                   role:
                     description: "This user's: member, moderator or owner; absent: it does not belong to the room."
                     enum:
@@ -3499,14 +3581,23 @@ paths:
                         type: boolean
                       enter:
                         description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                        enum:
+                          - members
+                          - moderators
+                          - everyone
                         type: string
                       history:
                         description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                        enum:
+                          - all
+                          - since_join
                         type: string
                       join:
                         description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                         enum:
                           - invite
+                          - ask
+                          - friends
                           - everyone
                         type: string
                       keep_bytes:
@@ -3719,14 +3810,23 @@ paths:
                                   type: boolean
                                 enter:
                                   description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                                  enum:
+                                    - members
+                                    - moderators
+                                    - everyone
                                   type: string
                                 history:
                                   description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                                  enum:
+                                    - all
+                                    - since_join
                                   type: string
                                 join:
                                   description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                                   enum:
                                     - invite
+                                    - ask
+                                    - friends
                                     - everyone
                                   type: string
                                 keep_bytes:
@@ -4650,14 +4750,23 @@ paths:
                                 type: boolean
                               enter:
                                 description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                                enum:
+                                  - members
+                                  - moderators
+                                  - everyone
                                 type: string
                               history:
                                 description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                                enum:
+                                  - all
+                                  - since_join
                                 type: string
                               join:
                                 description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                                 enum:
                                   - invite
+                                  - ask
+                                  - friends
                                   - everyone
                                 type: string
                               keep_bytes:
@@ -5563,14 +5672,23 @@ paths:
                                       type: boolean
                                     enter:
                                       description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                                      enum:
+                                        - members
+                                        - moderators
+                                        - everyone
                                       type: string
                                     history:
                                       description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                                      enum:
+                                        - all
+                                        - since_join
                                       type: string
                                     join:
                                       description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
                                       enum:
                                         - invite
+                                        - ask
+                                        - friends
                                         - everyone
                                       type: string
                                     keep_bytes:

@@ -1,0 +1,124 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"muster/clients/wire"
+)
+
+// Changes of the members of a room that lasts. Their users are a batch: a bad id spoils its row only.
+
+type (
+	addRequest struct {
+		LastingPath
+		Body ofUsers[wire.RoomAdd, *wire.RoomAdd]
+	}
+	removeRequest struct {
+		LastingPath
+		Body ofUsers[wire.RoomRemove, *wire.RoomRemove]
+	}
+	muteRequest struct {
+		LastingPath
+		Body ofUsers[wire.RoomMute, *wire.RoomMute]
+	}
+)
+
+// ofUsers is a command about some users in the room in the path. They are kept apart until each is checked.
+type ofUsers[T any, M spoken[T]] struct {
+	inRoom[T, M]
+	users []Item[string]
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (c *ofUsers[T, M]) UnmarshalJSON(b []byte) error {
+	var list struct{ Users []Item[string] }
+	var rest map[string]json.RawMessage
+	for _, part := range []any{&list, &rest} {
+		if err := json.Unmarshal(b, part); err != nil {
+			return err
+		}
+	}
+	c.users = list.Users
+	maps.DeleteFunc(rest, func(name string, _ json.RawMessage) bool { return strings.EqualFold(name, "users") })
+	b, _ = json.Marshal(rest) // it was just read
+	return c.inRoom.UnmarshalJSON(b)
+}
+
+// Schema implements huma.SchemaProvider.
+func (c ofUsers[T, M]) Schema(r huma.Registry) *huma.Schema {
+	s, most := c.inRoom.Schema(r), wire.MaxWatch
+	s.Properties["users"].Items, s.Properties["users"].MaxItems = Item[string]{}.Schema(r), &most
+	return s
+}
+
+// changed is how a room stands after such a command, and how it ended for each user.
+type changed struct {
+	room *wire.RoomState
+	results
+}
+
+// MarshalJSON implements json.Marshaler.
+func (c changed) MarshalJSON() ([]byte, error) {
+	room := c.room.AppendJSON(nil) // which has an id
+	rows, err := json.Marshal(c.results)
+	return slices.Concat(room[:len(room)-1], []byte(","), rows[1:]), err
+}
+
+// Schema implements huma.SchemaProvider.
+func (changed) Schema(r huma.Registry) *huma.Schema {
+	s := schemaOf(new(wire.RoomState), true)
+	maps.Copy(s.Properties, r.Schema(reflect.TypeFor[results](), false, "").Properties)
+	return s
+}
+
+// sift returns the users that there can be, and a result for each item. It fails if none of them is good.
+func (a *API) sift(items []Item[string]) (users []string, out results, _ error) {
+	for _, item := range items {
+		user, wrong := a.readUser(item)
+		if out.Results = append(out.Results, Result{User: user, Error: wrong}); wrong == nil {
+			users = append(users, user)
+		}
+	}
+	if len(users) == 0 && len(items) > 0 {
+		return nil, out, out.Results[0].Error
+	}
+	return users, out, nil
+}
+
+func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err error) {
+	m := in.Body.of
+	m.Room = in.Room
+	if m.Users, out.results, err = a.sift(in.Body.users); err != nil {
+		return out, err
+	}
+	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}})
+	out.room = r.GetRoomAdd()
+	return out, err
+}
+
+func (a *API) removeMembers(ctx context.Context, in *removeRequest) (out changed, err error) {
+	m := in.Body.of
+	m.Room = in.Room
+	if m.Users, out.results, err = a.sift(in.Body.users); err != nil {
+		return out, err
+	}
+	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
+	out.room = r.GetRoomRemove()
+	return out, err
+}
+
+func (a *API) muteMembers(ctx context.Context, in *muteRequest) (out results, err error) {
+	m := in.Body.of
+	m.Room = in.Room
+	if m.Users, out, err = a.sift(in.Body.users); err == nil {
+		_, err = a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
+	}
+	return out, err
+}
