@@ -6,10 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"time"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
 // alone runs a part of `bench room` on a server of its own, with so many users who are not connected yet.
@@ -76,79 +73,4 @@ func (r *runner) connectAll(f *fleet, conversations int) (cost, error) {
 	err = errors.Join(err, f.bye(f.members, time.Minute))
 	f.e.until(time.Second, func() bool { return false }) // what leaving costs is not for the next turn
 	return c, err
-}
-
-// roomPages reads pages of a room that is many times larger than the server's cache, and of a small one.
-func (r *runner) roomPages() error {
-	const writers, pages = 200, 1000
-	messages := 1000 * r.conns(1000)
-	return r.alone(fmt.Sprintf("pages of a room with %d messages", messages), writers,
-		func(f *fleet, res *Result) error {
-			if err := f.connect(f.members, 128, time.Minute, nil); err != nil {
-				return err
-			}
-			for room, n := range []int{messages, 100} {
-				if err := r.fill(f, room, n); err != nil {
-					return err
-				}
-			}
-			f.e.until(12*time.Second, func() bool { return false }) // until compactions are over
-			random := rand.New(rand.NewPCG(1, 1))
-			for _, kind := range []struct {
-				name     string
-				room, of int // of: how far back pages lie
-			}{{"latest_of_100", 1, 1}, {"latest", 0, 1}, {"cold", 0, messages}} {
-				took := hdrhistogram.New(1_000, 60_000_000_000, 3)
-				for range pages {
-					begin, path := time.Now(), fmt.Sprintf("/v1/rooms/bench:%d/messages?before=%d", kind.room,
-						random.IntN(kind.of))
-					if err := drain(f.t.get(path)); err != nil {
-						return err
-					}
-					_ = took.RecordValue(int64(time.Since(begin)))
-				}
-				res.set(kind.name+"_p50_ms", float64(took.ValueAtQuantile(50))/1e6)
-				res.set(kind.name+"_p99_ms", float64(took.ValueAtQuantile(99))/1e6)
-			}
-			res.atMost("cold page", "cold_p99_ms", 5, 20)
-			return nil
-		}, "--cache", "8MiB")
-}
-
-// fill makes a room, into which all write until it has so many messages.
-func (r *runner) fill(f *fleet, room, messages int) error {
-	if err := f.t.makeRoom(room, len(f.members), func(i int) int { return i }); err != nil {
-		return err
-	}
-	sent, stored := 0, 0
-	for _, m := range f.members {
-		say := func() {
-			if sent < messages {
-				sent++
-				const send = `{"id":9,"send":{"room":"bench:%d","client_id":"%s","body":"%s"}}`
-				f.e.send(&m.client, textFrame(send, room, clientID(), filler[:sendBody-2]))
-			}
-		}
-		m.line = func(c *client, text []byte) {
-			switch {
-			case bytes.Contains(text, retryKey):
-				sent--
-			case bytes.Contains(text, offsetField):
-				stored++
-			default:
-				line(c, text)
-				return
-			}
-			say()
-		}
-		say()
-	}
-	done := func() bool {
-		r.bar.Show("writing", float64(stored), float64(messages))
-		return stored == messages || f.err() != nil
-	}
-	if !f.e.until(20*time.Minute, done) {
-		return fmt.Errorf("%d of %d messages were stored", stored, messages)
-	}
-	return f.err()
 }

@@ -26,4 +26,5 @@
 //	growth.go, laws.go, watches.go, nodes.go, join.go   what grows with what
 //	floor.go, floorserver.go, floorwriter.go            what the machine charges for the least
 //	peer.go, room.go, centrifugo.go                     beside Centrifugo
+//	conversations.go, pages.go                          rooms that last: a connect with many, pages of a long one
 package bench
