@@ -27,6 +27,7 @@
 //	transfers.go, replies.go              changes for other shards, and answers that wait for them
 //	own.go, ownrows.go, two.go            actors of package chat: rooms that last, and lists of conversations
 //	follows.go, roomevents.go             who is told what such a room says
+//	push.go                               what pushers are shown of their users; push tokens
 //	outbox.go, graph.go                   bodies of messages; contacts that the application keeps
 //	clock.go, deadlines.go                the shard's time
 //

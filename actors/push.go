@@ -69,8 +69,9 @@ var lookAtOutbox = &chat.Told{What: &chat.Told_Outbox{Outbox: true}}
 
 // tellEntry has a pusher look at the outbox when an entry is stored. It is a transfer, to outlive this leader.
 func (s *shardActor) tellEntry(p *proposal, k core.Key, now time.Time) {
-	if s.node.pushes() {
-		s.proposeTold(p, core.Actor{Key: k}, pusherOf(k), lookAtOutbox, now)
+	line := pair{from: core.Actor{Key: k}, to: pusherOf(k)}
+	if s.node.pushes() && len(s.transfers.lines[line]) < 2 { // one that is not sent yet will find this entry, too
+		s.proposeTold(p, line.from, line.to, lookAtOutbox, now)
 	}
 }
 

@@ -309,8 +309,7 @@ type Member struct {
 	Skip          uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                 // … and the last of them whose number is round: see Entry
 	Newest        []byte                 `protobuf:"bytes,20,opt,name=newest,proto3" json:"newest,omitempty"`                              // the greatest client id that it has used: a greater one need not be looked up
 	Number        uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"`                             // stands for it where an erasure would not find its name; 0: none yet
-	Told          uint64                 `protobuf:"varint,22,opt,name=told,proto3" json:"told,omitempty"`                                 // the last message that its pusher knows to be unread, …
-	ToldAt        int64                  `protobuf:"varint,23,opt,name=told_at,json=toldAt,proto3" json:"told_at,omitempty"`               // … and when a round told it so
+	Told          uint64                 `protobuf:"varint,22,opt,name=told,proto3" json:"told,omitempty"`                                 // the last message that its pusher knows to be unread
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -488,13 +487,6 @@ func (x *Member) GetNumber() uint32 {
 func (x *Member) GetTold() uint64 {
 	if x != nil {
 		return x.Told
-	}
-	return 0
-}
-
-func (x *Member) GetToldAt() int64 {
-	if x != nil {
-		return x.ToldAt
 	}
 	return 0
 }
@@ -1312,7 +1304,7 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\"\x97\x04\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\"\xfe\x03\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x12\n" +
@@ -1337,8 +1329,7 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x16\n" +
 	"\x06newest\x18\x14 \x01(\fR\x06newest\x12\x16\n" +
 	"\x06number\x18\x15 \x01(\rR\x06number\x12\x12\n" +
-	"\x04told\x18\x16 \x01(\x04R\x04told\x12\x17\n" +
-	"\atold_at\x18\x17 \x01(\x03R\x06toldAt\"\xf7\x01\n" +
+	"\x04told\x18\x16 \x01(\x04R\x04told\"\xf7\x01\n" +
 	"\x05Entry\x12*\n" +
 	"\x04said\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\x04said\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\x12\x10\n" +

@@ -1,6 +1,8 @@
 package chat
 
 import (
+	"slices"
+
 	"muster/actors/core"
 	"muster/clients/wire"
 )
@@ -34,13 +36,10 @@ type verdict struct {
 	until     int64 // of what is held: when to decide again, Unix ms
 }
 
-// decide is the rule of push, for a message that is unread.
-func (r *Reach) decide(now int64, about string, n *Note, t *Teaser) verdict {
-	kept := &Kept{}
+// decide is the rule of push, for a message that is unread. kept is its conversation; nil: it is in the outbox.
+func (r *Reach) decide(now int64, kept *Kept, n *Note, t *Teaser) verdict {
 	switch {
-	case about != wire.OutboxKey && !r.List.Get(keptRow(about), kept):
-		return verdict{what: dropped, why: "gone"}
-	case kept.Settings.GetMutedUntil() > uint64(now) && !t.Mention:
+	case kept.GetSettings().GetMutedUntil() > uint64(now) && !t.Mention:
 		return verdict{what: dropped, why: "muted"}
 	case r.Unknown:
 		return verdict{held, "settling", now + 1000}
@@ -48,7 +47,7 @@ func (r *Reach) decide(now int64, about string, n *Note, t *Teaser) verdict {
 		return verdict{what: dropped, why: "dnd"}
 	case now < r.ActiveUntil:
 		return verdict{held, "active", r.ActiveUntil}
-	case about == wire.OutboxKey && r.Reading && now < n.Since+roundEvery: // as rooms wait for who has got a message
+	case kept == nil && r.Reading && now < n.Since+roundEvery: // as rooms wait for who has got a message
 		return verdict{held, "connected", n.Since + roundEvery}
 	case now < n.PushedAt+pushEvery:
 		return verdict{held, "recent", n.PushedAt + pushEvery}
@@ -74,12 +73,9 @@ func (n *Note) close() {
 
 // void says why a message is not to be shown any more; "": it is.
 func (u *Unread) void(offset uint64) string {
-	for _, at := range u.Deleted {
-		if at == offset {
-			return "deleted"
-		}
-	}
 	switch {
+	case slices.Contains(u.Deleted, offset):
+		return "deleted"
 	case offset <= u.Read:
 		return "read"
 	case offset > u.Last.GetOffset():

@@ -21,6 +21,11 @@
 // and what that leaves unread, stands in its row as a member, where what is said and what it has sent is counted, too.
 // Rooms and lists tell each other of memberships, blocks and erasures.
 //
+// # Push
+//
+// A room looks in rounds at what its members have not read, and tells their Pushers, each in its user's shard. A pusher
+// is shown how its user can be reached, decides, and holds back what has to wait. A Token knows whose a push token is.
+//
 // # Files
 //
 //	actor.go                what an actor is given, and returns
@@ -38,5 +43,7 @@
 //	set.go, forget.go       settings and document; users who are erased
 //	read.go, list.go        how far members have read; a user's conversations
 //	direct.go, tell.go      rooms of two; what rooms and lists tell each other
+//	round.go, pusher.go     who has not read; what becomes of that
+//	decide.go, token.go     the rule of push; whose a push token is
 //	rows.go, chat.proto     what is stored
 package chat

@@ -126,8 +126,14 @@ func (s *pushStep) update(about string, n *Note, news *Unread) {
 	if news != nil {
 		s.take(about, n, proto.CloneOf(news))
 	}
+	var kept *Kept
+	if about != wire.OutboxKey && n.waiting() != nil {
+		if kept = new(Kept); !s.in.Reach.List.Get(keptRow(about), kept) { // closed, or left while this was on its way
+			s.take(about, n, &Unread{Epoch: n.Unread.Epoch})
+		}
+	}
 	s.counts[about] = n.Unread.Count
-	if t := n.waiting(); t == nil || !s.holds(about, n, t) {
+	if t := n.waiting(); t == nil || !s.holds(about, kept, n, t) {
 		n.close()
 	}
 	if n.Unread.Count == 0 { // all that is left is when the next push may come
@@ -161,21 +167,18 @@ func (s *pushStep) take(about string, n *Note, news *Unread) {
 }
 
 // holds decides on a message, and reports that it waits on.
-func (s *pushStep) holds(about string, n *Note, t *Teaser) bool {
+func (s *pushStep) holds(about string, kept *Kept, n *Note, t *Teaser) bool {
 	n.Since = cmp.Or(n.Since, s.now)
-	v := s.in.Reach.decide(s.now, about, n, t)
+	v := s.in.Reach.decide(s.now, kept, n, t)
 	if v.why != n.Why {
 		s.log(about, t.Offset, v.what, v.why)
 	}
 	n.Why, s.next = v.why, earlier(s.next, v.until)
-	switch {
-	case v.what == pushed:
+	if v.what == pushed {
 		n.Shown, n.PushedAt = t.Offset, s.now
 		e := s.event(about, n, t.Offset)
 		e.From, e.Preview, e.Mention = t.From, t.Preview, t.Mention
 		e.Class, e.ClientID, e.ExpiresAt = cmp.Or(t.Class, "normal"), t.ClientId, t.Expires
-	case v.why == "gone":
-		n.Unread.Count, s.counts[about] = 0, 0
 	}
 	return v.what == held
 }

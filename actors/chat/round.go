@@ -81,7 +81,6 @@ func (s *step) goRound() {
 		}
 		if m.role() != NoRole && log.owes(round, user, m) {
 			log.tellUnread(user, m, h.Last, round.Deleted)
-			m.ToldAt = s.now
 			s.put(memberRow(user), m)
 		}
 		return true
@@ -96,20 +95,13 @@ type looker struct {
 
 func (s *step) looker() looker { return looker{s, map[uint64]*Entry{}} }
 
-// owes reports that a member's pusher is to be told now. For one that is to be told later it plans a round.
+// owes reports that a member's pusher is to be told now. Who has got what is new has until the next round.
 func (l looker) owes(round *Round, user string, m *Member) bool {
 	if slices.ContainsFunc(round.Deleted, func(at uint64) bool { return m.Read < at && at <= m.Told }) {
 		return true
 	}
 	known := max(m.Read, m.Told)
-	if known >= l.head.Last || l.unread(m) == 0 {
-		return false
-	}
-	if again := m.ToldAt + pushEvery; l.now < again && l.mention(user, m, known, l.head.Last) == nil {
-		l.plan(again)
-		return false
-	}
-	if l.last(user, m, known, l.head.Last) == nil {
+	if l.unread(m) == 0 || l.last(user, m, known, l.head.Last) == nil {
 		return false
 	}
 	if round.Fresh != 0 && l.markOf(user, l.rows).GetDelivered() >= round.Fresh &&
@@ -167,9 +159,7 @@ func (l looker) tellUnread(user string, m *Member, upTo uint64, deleted []uint64
 	if u.Last = l.last(user, m, m.Read, upTo); u.Last != nil {
 		u.Count, u.Urgent = l.unread(m), l.mention(user, m, m.Read, upTo)
 	}
-	if m.Told = u.Last.GetOffset(); m.Told == 0 {
-		m.ToldAt = 0
-	}
+	m.Told = u.Last.GetOffset()
 	to := core.Actor{Kind: PusherKind, Key: core.Key{User: user}}
 	l.out.Tells = append(l.out.Tells, Tell{to, &Told{What: &Told_Unread{Unread: u}}})
 }

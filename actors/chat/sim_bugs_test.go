@@ -121,8 +121,10 @@ var defects = []injected.Bug{
 	})}),
 }
 
+var allDefects = slices.Concat(defects, pushDefects, tokenDefects)
+
 // TestBugs shows that each turns its checker red.
-func TestBugs(t *testing.T) { injected.Found(t, defects) }
+func TestBugs(t *testing.T) { injected.Found(t, allDefects) }
 
 // TestVerification holds the table of docs/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { injected.Table(t, allDefects) }

@@ -287,7 +287,10 @@ func (g gen) record() presence.Record {
 		}
 		return r
 	case 17, 18:
-		return presence.DeviceSet{Device: g.name(), Provider: g.of("", "apns"), Token: g.of("", "tok"), Epoch: g.Uint64(), Offset: offset, Seen: g.Uint32N(1e5)}
+		return presence.DeviceSet{
+			Device: g.name(), Provider: g.of("", "apns"), Token: g.of("", "tok"), Epoch: g.Uint64(), Offset: offset,
+			Seen: g.Uint32N(1e5), Since: g.Int64N(2e12),
+		}
 	case 19:
 		return presence.DeviceGone{Device: g.name()}
 	case 21:

@@ -125,8 +125,10 @@ func (c *Client) EndNotifyWhen(ctx context.Context, user string) error {
 
 // RegisterPush says how a push service (fcm, apns, webpush or the application's own, at most
 // 32 bytes) reaches this device: by token, at most 4 KiB. With "" it does not any more.
+// Call it at each start: a token lasts 60 days. It is sent again until whoever had the token before has lost it.
 func (c *Client) RegisterPush(ctx context.Context, provider, token string) error {
-	return c.call(ctx, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{Provider: provider, Token: token}}}, complete)
+	cmd := &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{Provider: provider, Token: token}}}
+	return c.persist(ctx, cmd, func(*wire.Reply) {})
 }
 
 // ForgetDevice ends what is kept for this device: push, and its place in the outbox, so that entries do not wait for
