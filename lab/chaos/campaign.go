@@ -88,6 +88,9 @@ func (c *campaign) arguments(p place) []string {
 	if slices.Contains(c.faultsOf, slowDisks) || slices.Contains(c.faultsOf, slowDisk) {
 		more = append(more, "--sync-file", c.syncFile(p.name))
 	}
+	if c.scenario.push {
+		more = append(more, "--push")
+	}
 	return c.top.arguments(p, c.auditFile(p.name), append(more, c.opt.Serve...))
 }
 
@@ -145,12 +148,12 @@ func (c *campaign) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	end := c.work(work, soft)
+	end, pushed := c.work(work, soft), c.pushes(work, soft)
 	c.breakThings(ctx)
 	pause(ctx, aftermath) // what comes next is a load of its own, which nothing measured may meet
 	stop()
 	end()
-	c.verdicts = append(c.verdicts, c.settle(ctx))
+	c.verdicts = append(append(c.verdicts, c.settle(ctx)), pushed()...)
 	if n := len(c.joined); n > 1 {
 		c.verdicts = append(c.verdicts, c.balance(ctx))
 	}

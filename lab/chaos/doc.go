@@ -18,7 +18,7 @@
 //	birth.go, announce.go, absent.go, copies.go         births, many messages, who stays away, copied disks
 //	disks.go, strangers.go, unread.go                   slow disks, silent connections, a log that nobody reads
 //	load.go, people.go, rooms.go, outbox.go, status.go  what uses the cluster
-//	talk.go                                             people who read and write in rooms that last
+//	talk.go, push.go                                    people in rooms that last; those who are sent pushes
 //	writers.go, balancer.go, observe.go                 the process that sends; clients' way in; bare sockets
 //	history.go, judgement.go                            what is recorded, and handed to the files check_*
 //	promise.go, exact.go, waits.go, measure.go          times, and what servers use

@@ -39,6 +39,7 @@ type Scenario struct {
 	grow       bool    // begins with one core; the others join under load
 	birth      bool    // a new cluster for each fault, and no load
 	rooms      int     // that last, in which people talk; 0: a few
+	push       bool    // is switched on, and checked
 }
 
 // Scenarios in the order in which they are documented and run.
@@ -68,7 +69,7 @@ var Scenarios = []Scenario{
 	{Name: "growth", Help: "1 core, then all of them; drains and returns, kills", faults: []fault{drainCore, killCore}, grow: true},
 	{Name: "birth", Help: "empty servers become one cluster; one is late, killed or cut off meanwhile", faults: []fault{lateStart, killStarting, cutStarting}, birth: true},
 	{Name: "talk", Help: "1,000 people in 200 rooms that last, while cores and edges are killed, frozen and cut off",
-		faults: []fault{killCore, killEdge, pauseCore, pauseEdge, partition}, rooms: 200},
+		faults: []fault{killCore, killEdge, pauseCore, pauseEdge, partition}, rooms: 200, push: true},
 	{Name: "random", Help: "any of the above, one after the other"},
 }
 
