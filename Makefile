@@ -85,7 +85,7 @@ fuzz:
 
 ## bench: every scenario on this machine, server on one core, generator on the other
 bench: build
-	@for s in floor idle connect watch churn slow send offline groups growth across cluster; do $(BIN) bench $$s || exit 1; done
+	@for s in floor idle connect watch churn slow send offline groups growth across cluster crowd; do $(BIN) bench $$s || exit 1; done
 	@$(MAKE) peer && $(BIN) bench peer
 
 ## peer: builds Centrifugo, which `muster bench peer` measures beside Muster

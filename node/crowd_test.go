@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -23,7 +22,7 @@ import (
 func TestLargeRoomsOutliveANode(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	cfg := node.Config{GraceSilence: time.Second, APIKey: []string{crowdKey}}
+	cfg := node.Config{GraceSilence: time.Second, APIKey: []string{backendKey}}
 	nodes := must(node.StartCluster(ctx, 3, cfg))
 	defer nodes.Stop()
 	const size = 390 // with long infos two thirds of them are still more than a page
@@ -51,7 +50,7 @@ func TestLargeRoomsOutliveANode(t *testing.T) {
 					want = append(want, fmt.Sprintf("%s%03d", kind, i))
 				}
 			}
-			await(ctx, t, func() string { return differs(nodes[1], r, kind, want) })
+			await(ctx, t, func() string { return differs(ctx, t, nodes[1], r, kind, want) })
 		}
 	}
 	agree(func(int) bool { return true })
@@ -59,13 +58,11 @@ func TestLargeRoomsOutliveANode(t *testing.T) {
 	agree(func(i int) bool { return i%3 != 0 })
 }
 
-const crowdKey = "a key of the application, long enough"
-
 // roomLedBy makes a room that is open to all, of a shard that one of some nodes leads.
 func roomLedBy(ctx context.Context, t *testing.T, n *node.Node, kind muster.RoomMode, leaders ...string) (id string) {
 	await(ctx, t, func() string {
 		var doc struct{ Shards []struct{ Leader string } }
-		if err := askAPI(n, "GET", "/v1/cluster", "", &doc); err != nil {
+		if err := json.Unmarshal(awaitAPI(ctx, t, n, "GET", "/v1/cluster", "", ""), &doc); err != nil {
 			return err.Error()
 		}
 		for i := range 1000 {
@@ -73,10 +70,7 @@ func roomLedBy(ctx context.Context, t *testing.T, n *node.Node, kind muster.Room
 			if !slices.Contains(leaders, doc.Shards[link.ShardOf("default", link.KindRoom, id)].Leader) {
 				continue
 			}
-			room := `{"room":"` + id + `","settings":{"enter":"everyone"}}`
-			if err := askAPI(n, "POST", "/v1/rooms", room, new(any)); err != nil {
-				return err.Error()
-			}
+			awaitAPI(ctx, t, n, "POST", "/v1/rooms", `{"room":"`+id+`","settings":{"enter":"everyone"}}`, "")
 			return ""
 		}
 		return fmt.Sprint(leaders, " lead nothing")
@@ -123,7 +117,7 @@ func fill(t *testing.T, nodes node.Cluster, mode muster.RoomMode, size int, room
 }
 
 // differs says what a client or the HTTP API has of a room that is not so; "" if nothing.
-func differs(n *node.Node, r *muster.Room, mode string, want []string) string {
+func differs(ctx context.Context, t *testing.T, n *node.Node, r *muster.Room, mode string, want []string) string {
 	var known, listed []string
 	for _, o := range r.Occupants() {
 		known = append(known, o.User)
@@ -138,7 +132,8 @@ func differs(n *node.Node, r *muster.Room, mode string, want []string) string {
 			Mode      string
 			More      bool
 		}
-		err := askAPI(n, "GET", "/v1/rooms/"+r.Name()+"/occupants?limit=100&after="+after, "", &page)
+		path := "/v1/rooms/" + r.Name() + "/occupants?limit=100&after=" + after
+		err := json.Unmarshal(awaitAPI(ctx, t, n, "GET", path, "", ""), &page)
 		if err != nil || page.Mode != mode || len(page.Occupants) > 100 {
 			return fmt.Sprintf("a page has %d in the mode %q: %v", len(page.Occupants), page.Mode, err)
 		}
@@ -151,20 +146,4 @@ func differs(n *node.Node, r *muster.Room, mode string, want []string) string {
 		return fmt.Sprint("the pages have ", listed)
 	}
 	return ""
-}
-
-func askAPI(n *node.Node, method, path, body string, answer any) error {
-	req := must(http.NewRequest(method, "http://"+n.APIAddr().String()+path, strings.NewReader(body)))
-	req.Header.Set("Authorization", "Bearer "+crowdKey)
-	req.Header.Set("Content-Type", "application/json")
-	req.Close = true
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s %s: %s", method, path, resp.Status)
-	}
-	return json.NewDecoder(resp.Body).Decode(answer)
 }

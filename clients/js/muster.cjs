@@ -3326,6 +3326,12 @@ var Muster = class extends Target {
 	room(id) {
 		return this.#client.wishes.room(id);
 	}
+	window(room, how = {}) {
+		return this.call("room.window", {
+			room,
+			...how
+		});
+	}
 	publish(user, body, { client_id, signal, ...how } = {}) {
 		if (how.class !== "presence") this.#client.input.note();
 		return once(this.#client.session, "publish", {

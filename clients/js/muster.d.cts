@@ -134,6 +134,8 @@ declare class Muster extends Target<MusterEvents> {
     leave(id: string): void;
     /** undefined when it was not entered */
     room(id: string): Room | undefined;
+    /** A page of who is in a room, by user, without entering it. While it says `more`, ask `after` its last user. */
+    window(room: string, how?: Omit<wire.RoomWindow, "room">): Promise<wire.RoomWindowReply>;
     /**
      * Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good.
      * Until then the same id is sent again and again, on new sockets too, so that it is stored once whatever fails.
@@ -321,7 +323,7 @@ interface RoomChange {
 /** Who is in one room, and what is said there if it is one that lasts; kept by {@link Muster#enter}. */
 declare class Room {
     #private;
-    /** In the mode `merged` it fills by itself, a page at a time; in `counted` it is empty: `room.window` has names. */
+    /** In mode `merged` it fills by itself, a page at a time; in `counted` it is empty: see {@link Muster#window}. */
     occupants: Map<string, wire.Occupant>;
     count: number;
     /** Of a room that lasts, by its size: how much is told of who is there. */

@@ -2753,7 +2753,7 @@ var View = class {
 // src/room.ts
 /** Who is in one room, and what is said there if it is one that lasts; kept by {@link Muster#enter}. */
 var Room = class {
-	/** In the mode `merged` it fills by itself, a page at a time; in `counted` it is empty: `room.window` has names. */
+	/** In mode `merged` it fills by itself, a page at a time; in `counted` it is empty: see {@link Muster#window}. */
 	occupants = /* @__PURE__ */ new Map();
 	count = 0;
 	/** Of a room that lasts, by its size: how much is told of who is there. */
@@ -3649,6 +3649,13 @@ var Muster = class extends Target {
 	/** undefined when it was not entered */
 	room(id) {
 		return this.#client.wishes.room(id);
+	}
+	/** A page of who is in a room, by user, without entering it. While it says `more`, ask `after` its last user. */
+	window(room, how = {}) {
+		return this.call("room.window", {
+			room,
+			...how
+		});
 	}
 	/**
 	* Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good.

@@ -186,6 +186,10 @@ export class Muster extends Target<MusterEvents> {
   room(id: string): Room | undefined {
     return this.#client.wishes.room(id);
   }
+  /** A page of who is in a room, by user, without entering it. While it says `more`, ask `after` its last user. */
+  window(room: string, how: Omit<wire.RoomWindow, "room"> = {}): Promise<wire.RoomWindowReply> {
+    return this.call("room.window", { room, ...how });
+  }
 
   /**
    * Puts a message, any JSON of at most 16 KiB, into the outbox of a user and resolves when it is stored for good.

@@ -12,7 +12,7 @@ export interface RoomChange {
 
 /** Who is in one room, and what is said there if it is one that lasts; kept by {@link Muster#enter}. */
 export class Room {
-  /** In the mode `merged` it fills by itself, a page at a time; in `counted` it is empty: `room.window` has names. */
+  /** In mode `merged` it fills by itself, a page at a time; in `counted` it is empty: see {@link Muster#window}. */
   occupants = new Map<string, wire.Occupant>();
   count = 0;
   /** Of a room that lasts, by its size: how much is told of who is there. */

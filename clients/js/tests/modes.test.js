@@ -41,4 +41,8 @@ test("the names of a merged room are read by pages, and nobody has left before t
   await pass(1000);
   assert.deepEqual([known(), m.events("room").at(-1).count, room.mode], ["", 5007, "counted"]);
   assert.deepEqual([s.of("room.window").length, m.events("error")], [asked, []]);
+
+  const window = m.window(ROOM, { after: "x" });
+  await answer("x", { "room.window": { mode: "counted", occupants: names("y"), more: true } });
+  assert.deepEqual([(await window).occupants, known()], [names("y"), ""]);
 });
