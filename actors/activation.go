@@ -1,7 +1,6 @@
 package actors
 
 import (
-	"errors"
 	"runtime/debug"
 	"time"
 
@@ -11,19 +10,16 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/room"
-	"muster/actors/row"
 )
 
 // activation is one resident user or room: the actor, its mailbox and the shard actor's book-keeping in one
 // allocation, because there are many.
 type activation struct {
 	mailbox
-	key         presence.Key
-	out         *outlet
-	pid         *actor.PID
-	user        *presence.User // one of the three
-	room        *roomState
-	own         *ownActor
+	key presence.Key
+	out *outlet
+	pid *actor.PID
+	resident
 	commitQueue *commitQueue // nil: all its records are durable
 
 	heapIndex int32 // in the heap, from 1; 0: no deadline
@@ -31,24 +27,32 @@ type activation struct {
 	due       int64 // Unix ns
 }
 
-// name is what commit queues and failures know it by.
-func (a *activation) name() core.Actor {
-	switch {
-	case a.room != nil:
-		return core.Actor{Kind: link.KindRoom, Key: a.key}
-	case a.own != nil:
-		return core.Actor{Kind: a.own.kind, Key: a.key}
-	}
-	return core.Actor{Key: a.key}
+// resident is who lives in an activation: a user, a room, or an actor that is shown its rows. Each is a pure core with
+// these few methods around it; mailbox, deadlines, commit queue, transfers and supervision are the same for all.
+type resident interface {
+	// kind is its name in keys; "": a user.
+	kind() string
+	// step gives the core an input or a tick, with the rows that this needs, and proposes what it changes.
+	step(a *activation, ctx actor.Context, now time.Time, m any)
+	// Deadline is when the core wants a tick.
+	Deadline() (time.Time, bool)
+	// stepped follows a step when that is durable, and lets an idle one go.
+	stepped(a *activation, r *stepResult, now time.Time)
+	// books enters the activation in the shard actor's books and counts, or takes it out.
+	books(a *activation, in bool)
 }
 
-// roomState is a room and the agreed counts; presence.Shard and presence.User keep
-// those of users.
-type roomState struct {
-	*room.Room
-	seen   uint32 // inputs handled; of the actor's turn
-	routed uint32 // inputs sent; of the shard actor's turn
+// name is what commit queues and failures know it by.
+func (a *activation) name() core.Actor { return core.Actor{Kind: a.kind(), Key: a.key} }
+
+// user is nil if it is none.
+func (a *activation) user() *presence.User {
+	u, _ := a.resident.(userActor)
+	return u.User
 }
+
+func (a *activation) room() *roomState { return a.resident.(*roomState) }
+func (a *activation) own() *ownActor   { return a.resident.(*ownActor) }
 
 type (
 	// userInput is an input for a user. up is the message that asks for the answer, or nil.
@@ -120,67 +124,7 @@ func (a *activation) Receive(ctx actor.Context) {
 		}
 		panic(&crash{of: a, why: r, stack: debug.Stack()})
 	}()
-	now := a.out.actor.now()
-	switch m := ctx.Message().(type) {
-	case *userInput:
-		a.stepUser(ctx, now, m.in, m.up)
-	case *roomInput:
-		a.stepRoom(ctx, now, m.in, m.up)
-	case *ownInput:
-		a.stepOwn(ctx, now, m)
-	case tick:
-		switch {
-		case a.user != nil:
-			a.stepUser(ctx, now, presence.Tick{}, nil)
-		case a.room != nil:
-			a.stepRoom(ctx, now, room.Tick{}, nil)
-		default:
-			a.out.actor.tickOwn(a, now)
-		}
-	case *stateQuery:
-		answer := &link.Down{Body: &link.Down_Answer{Answer: m.rest(a)}}
-		a.emit(ctx, &stepResult{of: a, tick: true, seen: a.user.Seen(), reply: answer, to: m.edge})
-	}
-}
-
-// stepUser is the order of effects: records, shard actor, sends, reply. All that is not
-// records waits until they, and those of the steps before, are durable.
-func (a *activation) stepUser(ctx actor.Context, now time.Time, in presence.Input, up *link.Up) {
-	s, active := a.out.actor, a.user.ActiveUntil()
-	out := a.user.Step(now, in)
-	out.Records = row.ForVersion(out.Records, s.node.cfg.Records())
-	owed := len(s.transfers.order)
-	seq, err := s.keep(a, out.Records, now)
-	if err != nil && isReport(in) {
-		s.addLazy(s.queueOf(a), out.Records)
-		err = nil
-	}
-	if err != nil {
-		why := noRoom
-		if errors.Is(err, errNotUpgraded) {
-			why = err.Error()
-		}
-		d := userReply(a.key, up, presence.Reply{Code: presence.Code(link.Code_UNAVAILABLE), Message: why})
-		if d != nil {
-			a.out.send(sender(up), d)
-		}
-		panic(&crash{of: a, why: err, refused: d != nil}) // what nobody asked for would be refused again and again
-	}
-	_, ticked := in.(presence.Tick)
-	result := &stepResult{of: a, publish: out.Publish, tick: ticked && out.Publish == nil, seen: a.user.Seen(),
-		idle: a.user.Idle(), seq: seq}
-	if result.reply = userReply(a.key, up, out.Reply); result.reply != nil {
-		result.to = sender(up)
-	}
-	if out.Reply.AwaitsTransfers && result.reply != nil && len(s.transfers.order) > owed {
-		s.hold(up, result.reply, owed, now)
-		result.reply = nil
-	}
-	result.effects = effectsOf(&out, up)
-	s.due.set(a, deadline(a.user))
-	if a.emit(ctx, result); s.node.cfg.Push {
-		s.wakePusher(a, active, out.Records, now)
-	}
+	a.step(a, ctx, a.out.actor.now(), ctx.Message())
 }
 
 // emit lets a result out, unless it or one before it must wait.
@@ -194,29 +138,11 @@ func (a *activation) emit(ctx actor.Context, r *stepResult) {
 	ctx.Send(a.out.pid, r)
 }
 
-// deadline is when an activation must be ticked, Unix ns; 0: never.
-func deadline(u interface{ Deadline() (time.Time, bool) }) int64 {
-	if at, ok := u.Deadline(); ok {
-		return at.UnixNano()
+// setDeadline notes when the activation must be ticked.
+func (a *activation) setDeadline() {
+	var due int64
+	if at, ok := a.Deadline(); ok {
+		due = at.UnixNano()
 	}
-	return 0
-}
-
-func (a *activation) stepRoom(ctx actor.Context, now time.Time, in room.Input, up *link.Up) {
-	out := a.room.Step(now, in)
-	_, ticked := in.(room.Tick)
-	if !ticked {
-		a.room.seen++
-	}
-	result := &stepResult{of: a, seen: a.room.seen, idle: a.room.Empty(), version: a.room.Version()}
-	a.out.actor.due.set(a, deadline(a.room))
-	ctx.Send(a.out.pid, result)
-	for _, s := range out.Sends {
-		for _, e := range s.To {
-			a.out.send(e, roomSend(a.key, s))
-		}
-	}
-	if c := up.GetRoom(); c.GetCall() != 0 && out.Reply != nil {
-		a.out.send(sender(up), roomReply(c, out.Reply))
-	}
+	a.out.actor.due.set(a, due)
 }

@@ -279,7 +279,7 @@ func (s *shardActor) withUser(e presence.Edge, k presence.Key, now time.Time, an
 		return
 	}
 	if a := s.users[k]; a != nil {
-		a.PostUserMessage(&stateQuery{e, func(a *activation) *link.Answer { rest(a.user); return answer }})
+		a.PostUserMessage(&stateQuery{e, func(a *activation) *link.Answer { rest(a.user()); return answer }})
 		return
 	}
 	records, _, err := s.load(k)

@@ -2,6 +2,7 @@ package actors
 
 import (
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -46,11 +47,7 @@ func (s *shardActor) roomFor(k presence.Key, now time.Time) *activation {
 	if s.settling || s.failures[of] != nil {
 		settle = now.Add(s.node.cfg.Presence.Settle)
 	}
-	a = &activation{key: k, room: &roomState{Room: room.New(s.roomConfig(k), s.floor, settle)}}
-	s.rooms[k] = a
-	s.start(a)
-	s.node.stats.Rooms.Add(1)
-	return a
+	return s.start(k, &roomState{Room: room.New(s.roomConfig(k), s.floor, settle)})
 }
 
 // roomConfig lets rooms that last have any size.
@@ -60,11 +57,13 @@ func (s *shardActor) roomConfig(k presence.Key) room.Config {
 	return cfg
 }
 
-// start spawns the activation as a child that fails to the shard actor. It is not in
+// start spawns an activation as a child that fails to the shard actor. It is not in
 // protoactor's own set of children, which would cost 74 bytes each and say what users
 // and rooms say.
-func (s *shardActor) start(a *activation) {
-	a.out = s.out
+func (s *shardActor) start(k core.Key, r resident) *activation {
+	a := &activation{key: k, out: s.out, resident: r}
+	a.commitQueue = s.commitQueues[a.name()]
+	a.books(a, true)
 	s.spawn = a
 	system := s.ctx.ActorSystem()
 	pid, err := actor.DefaultSpawner(system, system.ProcessRegistry.NextId(), s.props, s.ctx)
@@ -73,11 +72,12 @@ func (s *shardActor) start(a *activation) {
 	}
 	a.pid, s.spawn = pid, nil
 	s.node.stats.Spawned.Add(1)
+	return a
 }
 
 // enqueue gives a room an input; it counts.
 func (s *shardActor) enqueue(a *activation, in *roomInput) {
-	a.room.routed++
+	a.room().routed++
 	a.PostUserMessage(in)
 }
 
@@ -89,7 +89,7 @@ func (s *shardActor) takeResult(m *stepResult, now time.Time) {
 		return
 	}
 	if a.out == s.out && s.resident(a.name()) == a {
-		s.bookkeep(a, m, now)
+		a.stepped(a, m, now)
 	}
 	if self := m.reply.GetAttached().GetSelf(); self != nil {
 		self.Version = s.core.ViewFor(now, a.key, presence.Watcher{}).Version
@@ -99,45 +99,6 @@ func (s *shardActor) takeResult(m *stepResult, now time.Time) {
 	} else if m.reply != nil {
 		s.out.send(m.to, m.reply)
 	}
-}
-
-// bookkeep takes what an activation that is on the books says after a step.
-func (s *shardActor) bookkeep(a *activation, m *stepResult, now time.Time) {
-	if a.own != nil {
-		return
-	}
-	if a.room != nil {
-		if m.idle && m.seen == a.room.routed {
-			s.floor = max(s.floor, m.version)
-			s.passivate(a)
-		}
-		return
-	}
-	if !m.tick {
-		s.step(presence.StepReport{Key: a.key, Seen: m.seen, Publish: m.publish}, nil, now)
-	}
-	if m.idle && a.commitQueue == nil && s.users[a.key] == a {
-		if (!m.tick || m.durable) && s.linger(a, now) {
-			return
-		}
-		s.step(presence.Passivate{Key: a.key, Seen: m.seen}, nil, now)
-	}
-}
-
-// maxLingering is with how many users resident in a shard one more may linger.
-const maxLingering = 1024
-
-// linger keeps an idle activation for a while if reading it back takes more than its
-// profile: who was sent one message often gets another.
-func (s *shardActor) linger(a *activation, now time.Time) bool {
-	stay := s.node.cfg.Linger
-	if !a.moreRows || stay < 0 || len(s.users) > maxLingering {
-		return false
-	}
-	if at := now.Add(stay).UnixNano(); a.heapIndex == 0 || at < a.due {
-		s.due.set(a, at)
-	}
-	return true
 }
 
 // passivate lets an activation go when it has handled its mailbox.
@@ -153,17 +114,18 @@ func (s *shardActor) passivate(a *activation) {
 // forget takes an activation off the books.
 func (s *shardActor) forget(a *activation) {
 	s.due.set(a, 0)
-	switch {
-	case a.user != nil:
-		delete(s.users, a.key)
-		s.node.stats.Users.Add(-1)
-	case a.room != nil:
-		delete(s.rooms, a.key)
-		s.node.stats.Rooms.Add(-1)
-	default:
-		delete(s.own, a.name())
-		s.node.stats.Own.Add(-1)
+	a.books(a, false)
+}
+
+// book enters an activation in a map and its count, or takes it out.
+func book[K comparable](all map[K]*activation, count *atomic.Int64, k K, a *activation, in bool) {
+	if in {
+		all[k] = a
+		count.Add(1)
+		return
 	}
+	delete(all, k)
+	count.Add(-1)
 }
 
 // failures is what panicked of late.
@@ -204,7 +166,7 @@ func (s *shardActor) HandleFailure(_ *actor.ActorSystem, supervisor actor.Superv
 	if c.stack != nil {
 		n.stats.Panics.Add(1)
 		n.cfg.Logger.Error("activation panicked", "shard", s.shard, "app", a.key.App, "id", a.key.User,
-			"room", a.room != nil, "panic", c.why, "stack", string(c.stack))
+			"room", a.kind() == link.KindRoom, "panic", c.why, "stack", string(c.stack))
 	}
 	if s.resident(a.name()) != a {
 		return
@@ -225,8 +187,8 @@ func (s *shardActor) HandleFailure(_ *actor.ActorSystem, supervisor actor.Superv
 		n.stats.Parked.Add(1)
 		n.cfg.Logger.Error("activation parked", "shard", s.shard, "app", a.key.App, "id", a.key.User, "until", f.parked)
 	}
-	if a.room != nil {
-		s.floor = max(s.floor, a.room.Version())
+	if a.kind() == link.KindRoom {
+		s.floor = max(s.floor, a.room().Version())
 	}
 	s.askAnnouncement(f, now)
 	s.arm()

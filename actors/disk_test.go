@@ -204,7 +204,7 @@ func onDisk(t *testing.T, edges int, cfg Config, f func(*cluster, *disk)) {
 func (c *cluster) crash(user string) {
 	c.node.post(shardOf(user), &request{done: func(error) {}, do: func(s *shardActor, _ time.Time) {
 		if a := s.users[presence.Key{App: app, User: user}]; a != nil {
-			*a.user = presence.User{}
+			*a.user() = presence.User{}
 		}
 	}})
 }

@@ -20,7 +20,7 @@
 //	node.go, links.go                     the core of a process; its links to edges, and leases
 //	shard.go, children.go, mailbox.go     the actor of a shard, and its activations
 //	up.go, inputs.go, down.go, outlet.go  what edges say, in the words of the cores, and back
-//	activation.go                         one step: records, then all that waits for them
+//	activation.go, user.go, room.go       one step: records, then all that waits for them
 //	proposals.go, encode.go, store.go     records on their way to the disk
 //	load.go, opening.go, handover.go      users read back; shards that open, close and move
 //	ask.go, confirm.go, events.go         answers for the API, linearizable reads, events

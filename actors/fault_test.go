@@ -286,7 +286,7 @@ func TestRoomRepair(t *testing.T) {
 
 		k := presence.Key{App: app, User: "desk"}
 		s := c.node.shards[link.ShardOf(app, link.KindRoom, "desk")]
-		s.rooms[k].room.Room = &room.Room{}
+		s.rooms[k].room().Room = &room.Room{}
 		c.pipes[0].Dial() // the announcement makes it panic
 		pass(4 * time.Second)
 		e.heard("desk: +ann,bob ~ - of 2 all")

@@ -96,7 +96,7 @@ func (s *shardActor) rowsOf(room core.Key) ownRows { return ownRows{s, roomOf(ro
 func (s *shardActor) lastingRoom(k core.Key) *chat.Room {
 	rows := s.rowsOf(k)
 	if a := s.own[rows.of]; a != nil {
-		return a.own.Actor.(*chat.Room)
+		return a.own().Actor.(*chat.Room)
 	}
 	f := s.follows[k]
 	if f == nil {
@@ -137,7 +137,7 @@ func (s *shardActor) expel(k core.Key, e *effects) {
 	}
 	users, now := e.lowered, s.now()
 	if e.narrowed { // which reads a row for each who is there
-		users = s.rooms[k].room.Users()
+		users = s.rooms[k].room().Users()
 	}
 	out := slices.DeleteFunc(users, func(user string) bool { return s.admits(k, user, now) })
 	if len(out) == 0 {
@@ -158,7 +158,7 @@ func (s *shardActor) say(k core.Key, m *link.RoomSaid) {
 	if m.Room == "" {
 		edges = s.core.Edges(k)
 	} else if here := s.rooms[k]; here != nil {
-		for _, e := range here.room.Edges() {
+		for _, e := range here.room().Edges() {
 			if !slices.Contains(edges, e) {
 				edges = append(slices.Clip(edges), e)
 			}

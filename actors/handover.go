@@ -85,7 +85,7 @@ func (s *shardActor) handoverMessages(now time.Time) (all []*link.Up) {
 		return h
 	}
 	for k, a := range s.users {
-		if handed, some := a.user.Leaving(now); some {
+		if handed, some := a.user().Leaving(now); some {
 			handed.Live = handed.Live || s.core.Unheard(k)
 			u := handedUser(k, &handed, now)
 			h := add(u)
@@ -93,7 +93,7 @@ func (s *shardActor) handoverMessages(now time.Time) (all []*link.Up) {
 		}
 	}
 	for k, a := range s.rooms {
-		for _, p := range a.room.Leaving() {
+		for _, p := range a.room().Leaving() {
 			p := handedPlace(k, &p, now)
 			h := add(p)
 			h.Places = append(h.Places, p)

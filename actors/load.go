@@ -156,14 +156,12 @@ func (s *shardActor) activate(k presence.Key, now time.Time) *activation {
 		s.park(k, err, now)
 		return nil
 	}
-	a := &activation{key: k, user: presence.NewUser(s.node.cfg.Presence, s.core.LastSeen(k)),
-		commitQueue: s.commitQueues[core.Actor{Key: k}], moreRows: more}
+	u := presence.NewUser(s.node.cfg.Presence, s.core.LastSeen(k))
 	if len(records) > 0 {
-		a.user.Restore(records...)
+		u.Restore(records...)
 	}
-	s.users[k] = a
-	s.start(a)
-	s.node.stats.Users.Add(1)
+	a := s.start(k, userActor{u})
+	a.moreRows = more
 	s.node.stats.readBack(time.Since(begin))
 	return a
 }

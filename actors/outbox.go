@@ -145,7 +145,7 @@ func (s *shardActor) batches(a *activation, d *presence.Delivery) []*link.Outbox
 	next := d.From
 	missing := func(until uint64) {
 		for ; next < until; next++ {
-			b.gap(next, next, a.user.Gone(next))
+			b.gap(next, next, a.user().Gone(next))
 		}
 	}
 	span := row.Entries(a.key, d.From, d.To)
@@ -171,12 +171,12 @@ func (s *shardActor) complete(a *activation, in presence.Input, now time.Time) (
 	case presence.Publish:
 		in.NewEpoch = newEpoch()
 		var err error
-		if a.user.MayKnow(in.Sender, in.ID) {
+		if a.user().MayKnow(in.Sender, in.ID) {
 			if in.Known, err = s.known(row.DedupeKey(a.name(), in.Sender, in.ID)); err != nil {
 				return nil, err
 			}
 		}
-		if after, ok := a.user.NeedsOldest(in.Sender, now); ok {
+		if after, ok := a.user().NeedsOldest(in.Sender, now); ok {
 			in.Oldest, err = s.oldest(a.name(), in.Sender, after, now)
 		}
 		return in, err

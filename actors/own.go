@@ -43,7 +43,25 @@ func homeShard(a core.Actor) uint32 { return link.ShardOf(a.App, placeOf(a.Kind)
 // ownActor is one of them, in its activation.
 type ownActor struct {
 	chat.Actor
-	kind string
+	of string // its kind
+}
+
+func (o *ownActor) kind() string { return o.of }
+
+func (o *ownActor) step(a *activation, ctx actor.Context, now time.Time, m any) {
+	switch m := m.(type) {
+	case *ownInput:
+		a.stepOwn(ctx, now, m)
+	case tick:
+		a.out.actor.tickOwn(a, now)
+	}
+}
+
+// stepped has nothing to do: such an actor goes by its deadline.
+func (*ownActor) stepped(*activation, *stepResult, time.Time) {}
+
+func (*ownActor) books(a *activation, in bool) {
+	book(a.out.actor.own, &a.out.node.stats.Own, a.name(), a, in)
 }
 
 // ownInput is an input for such an actor. up is the message that asks for the answer, or nil.
@@ -171,13 +189,9 @@ func (s *shardActor) ownFor(of core.Actor, now time.Time) *activation {
 	if a != nil || s.parked(of, now) {
 		return a
 	}
-	core := ownKinds[of.Kind].restore(of.User, ownRows{s, of}, s.generation)
-	a = &activation{key: of.Key, own: &ownActor{core, of.Kind}, commitQueue: s.commitQueues[of]}
-	s.own[of] = a
+	restored := ownKinds[of.Kind].restore(of.User, ownRows{s, of}, s.generation)
 	s.follows.forgetState(of)
-	s.start(a)
-	s.node.stats.Own.Add(1)
-	return a
+	return s.start(of.Key, &ownActor{restored, of.Kind})
 }
 
 // stepOwn is stepUser for such an actor.
@@ -186,17 +200,17 @@ func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 	if told := m.in.Told; told.GetOther() != "" {
 		m.in.Blocks = s.lookAt(a.key, now).Blocks(told.Other)
 	}
-	if m.in.Push = s.node.cfg.Push; a.own.kind == chat.PusherKind {
+	if m.in.Push = s.node.cfg.Push; a.kind() == chat.PusherKind {
 		m.in.Reach = s.reach(a.key, now)
 	}
-	out := a.own.Step(now, &m.in, ownRows{s, a.name()})
+	out := a.own().Step(now, &m.in, ownRows{s, a.name()})
 	owed := len(s.transfers.order)
 	seq, err := s.keepOwn(a, m, &out, now)
 	if err != nil {
 		s.refuseAct(m.up, core.Code(link.Code_UNAVAILABLE), noRoom)
 		panic(&crash{of: a, why: err, refused: true}) // it is read again: what it has changed is not so
 	}
-	s.due.set(a, deadline(a.own))
+	a.setDeadline()
 	if out.Wait {
 		s.waiting[a.name()] = append(s.waiting[a.name()], waitingInput{m, now})
 	}
@@ -249,7 +263,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 	e := &effects{narrowed: out.Narrowed, lowered: out.Lowered}
 	if out.Alone != nil { // first: it may say more than the others are told
 		user := cmp.Or(m.in.User, m.in.From)
-		if a.own.kind == chat.ListKind {
+		if a.kind() == chat.ListKind {
 			user = a.key.User
 		}
 		e.said = append(e.said, said(a, user, out.Alone))
@@ -282,7 +296,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 func said(a *activation, user string, p *wire.Push) *link.RoomSaid {
 	push, _ := proto.Marshal(p) // its texts came as UTF-8
 	m := &link.RoomSaid{App: a.key.App, User: user, Push: push}
-	if r, ok := a.own.Actor.(*chat.Room); ok {
+	if r, ok := a.own().Actor.(*chat.Room); ok {
 		m.Room, m.Large = a.key.User, r.Large()
 	}
 	return m
@@ -322,7 +336,7 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 // tickOwn does what is due in an actor, or ends its activation if nobody has asked it for a while.
 func (s *shardActor) tickOwn(a *activation, now time.Time) {
 	s.due.set(a, now.Add(time.Second).UnixNano())
-	if !a.own.Idle(now) {
+	if !a.own().Idle(now) {
 		s.tellOwn(a.name(), &chat.Input{Due: true}, nil, now)
 	} else if a.commitQueue == nil {
 		s.passivate(a)

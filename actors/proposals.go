@@ -444,8 +444,8 @@ func (s *shardActor) forgetQueue(q *commitQueue) {
 		return
 	}
 	a.commitQueue = nil
-	if a.user != nil && a.user.Idle() {
-		s.ctx.Send(s.out.pid, &stepResult{of: a, idle: true, seen: a.user.Seen(), tick: true, durable: true})
+	if u := a.user(); u != nil && u.Idle() {
+		s.ctx.Send(s.out.pid, &stepResult{of: a, idle: true, seen: u.Seen(), tick: true, durable: true})
 	}
 }
 

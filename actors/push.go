@@ -83,7 +83,7 @@ func (s *shardActor) tellToken(p *proposal, k core.Key, r presence.TokenHeld, no
 // wakePusher tells a pusher what a step of its user means for it. active is ActiveUntil before that.
 func (s *shardActor) wakePusher(a *activation, active int64, records []presence.Record, now time.Time) {
 	switch rows := (ownRows{s, pusherOf(a.key)}); {
-	case a.user.ActiveUntil() < active && chat.Alarm(rows) != 0:
+	case a.user().ActiveUntil() < active && chat.Alarm(rows) != 0:
 		s.tellOwn(rows.of, &chat.Input{Due: true}, nil, now)
 	case slices.ContainsFunc(records, emptiesOutbox) && rows.Get(chat.NoteRow(wire.OutboxKey), &chat.Note{}):
 		s.tellOwn(rows.of, &chat.Input{Told: lookAtOutbox}, nil, now)

@@ -123,7 +123,7 @@ func (s *shardActor) close() {
 
 func (s *shardActor) stopAll() {
 	for _, a := range s.rooms {
-		s.floor = max(s.floor, a.room.Version()) // clients drop what is not newer
+		s.floor = max(s.floor, a.room().Version()) // clients drop what is not newer
 	}
 	for _, all := range []iter.Seq[*activation]{maps.Values(s.users), maps.Values(s.rooms), maps.Values(s.own)} {
 		for a := range all {

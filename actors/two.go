@@ -18,7 +18,7 @@ import (
 // lookAt is a user as it is now, with or without an activation. It must not be stepped.
 func (s *shardActor) lookAt(k core.Key, now time.Time) *presence.User {
 	if a := s.users[k]; a != nil {
-		return a.user
+		return a.user()
 	}
 	records, _, err := s.load(k)
 	s.must(err)

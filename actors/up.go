@@ -169,7 +169,7 @@ func (s *shardActor) toRoom(m *link.Up, c *link.RoomCommand, now time.Time) {
 		return
 	}
 	a := s.rooms[k]
-	if _, lists := in.(room.List); lists && (s.settling || a != nil && a.room.Settling()) {
+	if _, lists := in.(room.List); lists && (s.settling || a != nil && a.room().Settling()) {
 		refuse(link.Code_UNAVAILABLE, settles) // some who are there may not have been announced
 		return
 	}
