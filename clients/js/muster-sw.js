@@ -27,7 +27,11 @@ self.addEventListener("notificationclick", (event) => {
   const open = async () => {
     const url = new URL(navigate, self.location.href);
     const pages = await self.clients.matchAll({ type: "window", includeUncontrolled: true });
-    const page = pages.find((p) => new URL(p.url).pathname === url.pathname);
+    // Another query may be another account. The room alone may differ.
+    const query = [...url.searchParams].filter(([, value]) => value !== (about.room ?? ""));
+    const same = ({ pathname, searchParams }) =>
+      pathname === url.pathname && query.every(([name, value]) => searchParams.get(name) === value);
+    const page = pages.find((p) => same(new URL(p.url)));
     if (!page) return self.clients.openWindow(url.href);
     page.postMessage({ muster: about });
     return page.focus();

@@ -227,9 +227,9 @@ function worker(...urls) {
   };
   runInNewContext(readFileSync(new URL("../muster-sw.js", import.meta.url), "utf8"), { self, URL });
   const fire = (type, event) => new Promise((waitUntil) => listeners[type]({ ...event, waitUntil }));
-  w.push = (offset) => {
+  w.push = (offset, navigate = "/chat#team:a") => {
     const about = { room: "team:a", offset, unread: 1 };
-    const notification = { title: "ann", body: "hi", tag: "muster:team:a", navigate: "/chat#team:a", data: about };
+    const notification = { title: "ann", body: "hi", tag: "muster:team:a", navigate, data: about };
     return fire("push", { data: { json: () => ({ web_push: 8030, notification, app_badge: 7 }) } });
   };
   w.tap = () => fire("notificationclick", { notification: w.shown.at(-1) });
@@ -241,6 +241,14 @@ test("the worker shows each push though a page is visible, and rings once for on
   for (const offset of [4, 4, 5]) await w.push(offset);
   assert.deepEqual(w.shown.map((n) => [n.title, n.body, n.renotify]), [true, false, true].map((r) => ["ann", "hi", r]));
   assert.equal(w.badge, 7);
+});
+
+test("a tap passes the page of another account by", async () => {
+  const bobs = "https://app.example/chat?as=bob&room=other";
+  const w = worker("https://app.example/chat?as=ann", bobs);
+  await w.push(4, "/chat?as=bob&room=team%3Aa");
+  await w.tap();
+  assert.deepEqual([w.opened, w.focused], [[], [bobs]]);
 });
 
 test("a tap goes to the page if it is open, and else opens it", async (t) => {
