@@ -14,14 +14,18 @@ import (
 
 // The demo's chat in a real browser against a real server, used as people use it: by clicks and keys.
 func TestChat(t *testing.T) {
-	b := &browser{root: startBrowser(t, chromium(t)), server: &demoServer{t: t}}
-	b.server.start()
+	service := pushService(t)
+	process, url, _ := serveChild(t, service.Flags()...)
+	address := strings.TrimSuffix(strings.TrimPrefix(url, "ws://"), "/v1/ws")
+	b := &browser{startBrowser(t, chromium(t)), &demoServer{t, process, address}}
 	for name, story := range map[string]func(*testing.T){
-		"a newcomer is two people at once":      b.testNewcomer,
-		"contacts start a group on a phone":     b.testGroup,
-		"by keyboard and screen reader":         b.testChatByKeyboard,
-		"history, and a reconnect with no hole": b.testHistory,
-		"the page of the guide":                 b.testGuide,
+		"a newcomer is two people at once":             b.testNewcomer,
+		"contacts start a group on a phone":            b.testGroup,
+		"by keyboard and screen reader":                b.testChatByKeyboard,
+		"history, and a reconnect with no hole":        b.testHistory,
+		"the page of the guide":                        b.testGuide,
+		"from sent to read, by way of a push":          func(t *testing.T) { b.testFlow(t, service) },
+		"without a push service a hidden tab notifies": b.testNoPushService,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

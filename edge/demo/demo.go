@@ -24,7 +24,7 @@ var assets embed.FS
 // Everything comes from the page's own origin, and nothing is inline. The chat shows itself in a frame.
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
 	"connect-src 'self'; frame-src 'self'; frame-ancestors 'self'; base-uri 'none'; form-action 'self'; " +
-	"require-trusted-types-for 'script'; trusted-types 'none'"
+	"require-trusted-types-for 'script'; trusted-types default"
 
 // mediaTypes are those of the assets that are served under their own names.
 var mediaTypes = map[string]string{

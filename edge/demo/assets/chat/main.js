@@ -7,13 +7,13 @@ import { drawComposer, startComposer } from "./composer.js";
 import { drawDetails, startDetails } from "./details.js";
 import { startGroups } from "./groups.js";
 import { drawLists, startLists } from "./list.js";
-import { drawTitle, startNotifications } from "./notify.js";
+import { drawNotifications, push, startNotifications } from "./notify.js";
 import { currentPlace } from "./place.js";
 import { drawThread, startThread } from "./thread.js";
 import { drawTour, startTour } from "./tour.js";
 
 const onPhone = window !== window.top || matchMedia("(pointer: coarse)").matches;
-signIn({ conversations: true, deviceClass: onPhone ? "mobile" : "web" }, drawChat);
+signIn({ conversations: true, push, deviceClass: onPhone ? "mobile" : "web" }, drawChat);
 startStatus();
 startContacts();
 startGroups();
@@ -37,7 +37,7 @@ function drawChat() {
   drawThread(place);
   drawComposer(place);
   drawDetails(place);
-  drawTitle();
+  drawNotifications();
   drawTour();
 }
 

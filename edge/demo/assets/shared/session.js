@@ -20,7 +20,7 @@ let due = false;
 export function signIn(options, page) {
   muster = new Muster({ token: fetchToken, client: "demo page", storagePrefix: `muster.${me}.`, ...options });
   drawPage = page;
-  const events = "state self enter update leave typing room messages conversations ticks latency";
+  const events = "state self enter update leave typing room messages conversations ticks push latency";
   for (const type of events.split(" ")) muster.addEventListener(type, redraw);
   muster.addEventListener("error", ({ detail }) => complain(detail));
   muster.addEventListener("state", () => setTimeout(ping, 500)); // not while the page is busy with itself
