@@ -69,6 +69,9 @@ func TestInput(t *testing.T) {
 		"a message": {func() string {
 			return `"publish":{"user":"b","body":1,"client_id":"` + id() + `"}`
 		}, online},
+		"a message in a room": {func() string {
+			return `"send":{"user":"b","body":1,"client_id":"` + id() + `"}`
+		}, online},
 		"a receipt": {func() string {
 			return `"publish":{"user":"b","body":1,"class":"presence","client_id":"` + id() + `"}`
 		}, away},
@@ -78,7 +81,7 @@ func TestInput(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, w *world) {
-				b, a := user(w, "b", "a"), user(w, "a|caps=*,publish", "b")
+				b, a := user(w, "b", "a"), user(w, "a|caps=*,publish,send", "b")
 				b.sees("a", away)
 				time.Sleep(time.Minute)
 				a.raw(`{"id":9,` + c.say() + `}`)

@@ -3369,6 +3369,7 @@ var Muster = class extends Target {
 		this.#client.sending.cancel(message);
 	}
 	edit({ room, offset = 0 }, body, how = {}) {
+		this.#client.input.note();
 		return once(this.#client.session, "edit", {
 			room,
 			offset,
@@ -3394,6 +3395,7 @@ var Muster = class extends Target {
 		return sent;
 	}
 	react({ room, offset = 0 }, key, on = true) {
+		this.#client.input.note();
 		return once(this.#client.session, "react", {
 			room,
 			offset,

@@ -3713,6 +3713,7 @@ var Muster = class extends Target {
 	}
 	/** Gives a message of this user another body. */
 	edit({ room, offset = 0 }, body, how = {}) {
+		this.#client.input.note();
 		return once(this.#client.session, "edit", {
 			room,
 			offset,
@@ -3741,6 +3742,7 @@ var Muster = class extends Target {
 	}
 	/** Puts a reaction of this user on a message, such as an emoji, or takes it away. */
 	react({ room, offset = 0 }, key, on = true) {
+		this.#client.input.note();
 		return once(this.#client.session, "react", {
 			room,
 			offset,

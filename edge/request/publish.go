@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"encoding/binary"
 
 	"github.com/google/uuid"
@@ -34,13 +35,18 @@ func checkPublish(from Caller, m *wire.Publish) *Fault {
 	return body(from, m.Body).In("publish.body")
 }
 
-// written is when a message was: its id tells, as it may come again after an outage. Receipts have the class presence.
+// written is when a message, an edit or a reaction was: its id tells, as it may come again after an outage. Receipts
+// have the class presence.
 func written(c *wire.Command) int64 {
-	m := c.GetPublish()
-	if id, ok := ClientID(m.ClientId); ok && m.Class != "presence" {
-		return int64(binary.BigEndian.Uint64(id[:]) >> 16)
+	if c.GetPublish().GetClass() == "presence" {
+		return 0
 	}
-	return 0
+	id, ok := ClientID(cmp.Or(
+		c.GetPublish().GetClientId(), c.GetSend().GetClientId(), c.GetEdit().GetClientId(), c.GetReact().GetClientId()))
+	if !ok {
+		return Now // a reaction needs no id
+	}
+	return int64(binary.BigEndian.Uint64(id[:]) >> 16)
 }
 
 // Entry is what a publish that was checked puts into an outbox, whosever it is.

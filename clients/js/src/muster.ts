@@ -238,6 +238,7 @@ export class Muster extends Target<MusterEvents> {
     body: unknown,
     how: Pick<wire.Edit, "preview"> = {},
   ): Promise<wire.SendReply> {
+    this.#client.input.note();
     return once(this.#client.session, "edit", { room, offset, body, ...how }, {});
   }
   /** Takes back what a message says. Its author can, and who moderates the room. */
@@ -257,6 +258,7 @@ export class Muster extends Target<MusterEvents> {
   }
   /** Puts a reaction of this user on a message, such as an emoji, or takes it away. */
   react({ room, offset = 0 }: Pick<Message, "room" | "offset">, key: string, on = true): Promise<wire.Reacted> {
+    this.#client.input.note();
     return once(this.#client.session, "react", { room, offset, key, end: !on }, {});
   }
   /** How far the others are in a room that is entered or in the list; undefined if it has no receipts. */
