@@ -53,18 +53,32 @@ func (e *Edge) verdict(q *questions, w *wire.Written, lenient bool) *wire.Error 
 		"client_id": w.ClientID, "body": json.RawMessage(*w.Body), "preview": *w.Preview,
 	})
 	v, err := e.cfg.Check.Ask(question)
-	if err == nil && !*v.Allow {
+	switch {
+	case err == nil && *v.Allow:
+		return e.rewrite(q, w, v)
+	case err == nil:
 		return wire.CodePermissionDenied.Error(cmp.Or(v.Reason, "the application has refused it"), 0)
-	}
-	if body := new(bytes.Buffer); err == nil && json.Compact(body, v.Body) == nil && body.String() != "null" {
-		err = request.Rewrite(q.list[0].GetAct(), body.String(), v.Preview)
-	}
-	if err == nil {
-		return nil
 	}
 	e.cfg.Log.Warn("check-hook: a message could not be checked", "room", w.Room, "stored", lenient, "error", err)
 	if lenient {
 		return nil
 	}
 	return wire.CodeNotReady.Error("the message could not be checked", retryMoving)
+}
+
+// rewrite puts in what the application wants in place of the sender's. If that cannot be stored the command fails: the
+// same answer would come again, and the sender's own is not wanted.
+func (e *Edge) rewrite(q *questions, w *wire.Written, v hooks.Verdict) *wire.Error {
+	text := *w.Body
+	if body := new(bytes.Buffer); json.Compact(body, v.Body) == nil && body.String() != "null" {
+		text = body.String()
+	} else if v.Preview == "" {
+		return nil
+	}
+	err := request.Rewrite(q.list[0].GetAct(), text, v.Preview)
+	if err == nil {
+		return nil
+	}
+	e.cfg.Log.Warn("check-hook: what it answers cannot be stored", "room", w.Room, "error", err)
+	return wire.CodeBadRequest.Error("as the application has changed it: "+err.Error(), 0)
 }

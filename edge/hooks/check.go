@@ -38,7 +38,10 @@ func (c *Checker) Ask(question []byte) (v Verdict, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.sender.timeout)
 	defer cancel()
 	_, err = c.sender.post(ctx, fmt.Sprintf("check_%016x", rand.Uint64()), question, &v, 128<<10)
-	if err == nil && v.Allow == nil {
+	switch odd := (*json.UnmarshalTypeError)(nil); {
+	case errors.As(err, &odd) && odd.Field != "allow" && v.Allow != nil && !*v.Allow:
+		err = nil // no is no, whatever else is odd
+	case err == nil && v.Allow == nil:
 		err = errors.New(`the answer has no "allow"`)
 	}
 	return v, err
