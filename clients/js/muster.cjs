@@ -392,7 +392,7 @@ var Conversations = class {
 	#telling = false;
 	#clock = 0;
 	#began = 0;
-	#moved = false;
+	#moved = /* @__PURE__ */ new Set();
 	#early = /* @__PURE__ */ new Map();
 	#before = {};
 	#owed = /* @__PURE__ */ new Map();
@@ -452,13 +452,13 @@ var Conversations = class {
 	}
 	async connected(conn, page) {
 		this.#began = ++this.#clock;
-		this.#moved = false;
+		this.#moved.clear();
 		if (this.#early) this.#before = this.#stored();
 		if (!this.#lists) for (const [room, [, offset]] of Object.entries(this.#before)) this.#owe(room, offset, true);
 		try {
 			let more = this.#lists && this.#page(this.#began, page ?? await conn.call("conversations", {}), conn);
 			while (more) more = this.#page(this.#clock, await conn.call("conversations", { before: more }), conn);
-			if (this.#moved) this.#page(this.#clock, await conn.call("conversations", {}), conn);
+			if (this.#moved.size) await this.#findMoved(conn);
 		} catch (error) {
 			return this.#on.amiss(conn, error, () => void this.connected(conn));
 		}
@@ -468,6 +468,16 @@ var Conversations = class {
 		this.#before = {};
 		if (this.#lists) this.#changed();
 		this.#tell();
+	}
+	async #findMoved(conn) {
+		const lacking = () => [...this.#moved].filter((room) => (this.#rows.get(room)?.told ?? 0) < this.#began).join();
+		for (let lacked = ""; lacking() && lacking() !== lacked && conn === this.#on.conn();) {
+			lacked = lacking();
+			let before;
+			do
+				before = this.#page(this.#clock, await conn.call("conversations", { before }), conn);
+			while (before && lacking());
+		}
 	}
 	#page(asked, { conversations = [], more = false }, conn) {
 		if (conn !== this.#on.conn()) return 0;
@@ -546,7 +556,7 @@ var Conversations = class {
 		const row = this.#rows.get(room);
 		const shown = row?.shown;
 		if (!shown || row.told < this.#began) {
-			this.#moved = true;
+			this.#moved.add(room);
 			if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
 			return;
 		}

@@ -440,7 +440,7 @@ var Conversations = class {
 	#telling = false;
 	#clock = 0;
 	#began = 0;
-	#moved = false;
+	#moved = /* @__PURE__ */ new Set();
 	#early = /* @__PURE__ */ new Map();
 	#before = {};
 	#owed = /* @__PURE__ */ new Map();
@@ -509,13 +509,13 @@ var Conversations = class {
 	/** Takes the list that a connect has brought, and asks for what is missing of it. */
 	async connected(conn, page) {
 		this.#began = ++this.#clock;
-		this.#moved = false;
+		this.#moved.clear();
 		if (this.#early) this.#before = this.#stored();
 		if (!this.#lists) for (const [room, [, offset]] of Object.entries(this.#before)) this.#owe(room, offset, true);
 		try {
 			let more = this.#lists && this.#page(this.#began, page ?? await conn.call("conversations", {}), conn);
 			while (more) more = this.#page(this.#clock, await conn.call("conversations", { before: more }), conn);
-			if (this.#moved) this.#page(this.#clock, await conn.call("conversations", {}), conn);
+			if (this.#moved.size) await this.#findMoved(conn);
 		} catch (error) {
 			return this.#on.amiss(conn, error, () => void this.connected(conn));
 		}
@@ -525,6 +525,17 @@ var Conversations = class {
 		this.#before = {};
 		if (this.#lists) this.#changed();
 		this.#tell();
+	}
+	/** Reads the list from its top again, until it has the rooms that moved there or no more of them turn up. */
+	async #findMoved(conn) {
+		const lacking = () => [...this.#moved].filter((room) => (this.#rows.get(room)?.told ?? 0) < this.#began).join();
+		for (let lacked = ""; lacking() && lacking() !== lacked && conn === this.#on.conn();) {
+			lacked = lacking();
+			let before;
+			do
+				before = this.#page(this.#clock, await conn.call("conversations", { before }), conn);
+			while (before && lacking());
+		}
 	}
 	/**
 	* Takes a part of the list that was asked for at a moment. Returns before which time the next one begins, 0 if there
@@ -613,7 +624,7 @@ var Conversations = class {
 		const row = this.#rows.get(room);
 		const shown = row?.shown;
 		if (!shown || row.told < this.#began) {
-			this.#moved = true;
+			this.#moved.add(room);
 			if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
 			return;
 		}

@@ -57,7 +57,7 @@ export class Conversations {
   #telling = false;
   #clock = 0;
   #began = 0; // when the list was last asked for
-  #moved = false; // a room that had not been listed was heard of since: it may be on no page
+  #moved = new Set<string>(); // heard of since, before they were listed: they may be on no page
   // until the first list is complete: the last offset in a room before what was heard there
   #early: Map<string, number> | undefined = new Map();
   #before: Record<string, [epoch: string, offset: number]> = {}; // how far pages before this one have read, until then
@@ -132,13 +132,13 @@ export class Conversations {
   /** Takes the list that a connect has brought, and asks for what is missing of it. */
   async connected(conn: Conn, page?: wire.ConversationsReply): Promise<void> {
     this.#began = ++this.#clock;
-    this.#moved = false;
+    this.#moved.clear();
     if (this.#early) this.#before = this.#stored();
     if (!this.#lists) for (const [room, [, offset]] of Object.entries(this.#before)) this.#owe(room, offset, true);
     try {
       let more = this.#lists && this.#page(this.#began, page ?? (await conn.call("conversations", {})), conn);
       while (more) more = this.#page(this.#clock, await conn.call("conversations", { before: more }), conn);
-      if (this.#moved) this.#page(this.#clock, await conn.call("conversations", {}), conn);
+      if (this.#moved.size) await this.#findMoved(conn);
     } catch (error) {
       return this.#on.amiss(conn, error as MusterError, () => void this.connected(conn));
     }
@@ -148,6 +148,16 @@ export class Conversations {
     this.#before = {};
     if (this.#lists) this.#changed();
     this.#tell();
+  }
+  /** Reads the list from its top again, until it has the rooms that moved there or no more of them turn up. */
+  async #findMoved(conn: Conn): Promise<void> {
+    const lacking = () => [...this.#moved].filter((room) => (this.#rows.get(room)?.told ?? 0) < this.#began).join();
+    for (let lacked = ""; lacking() && lacking() !== lacked && conn === this.#on.conn(); ) {
+      lacked = lacking();
+      let before: number | undefined;
+      do before = this.#page(this.#clock, await conn.call("conversations", { before }), conn);
+      while (before && lacking());
+    }
   }
   /**
    * Takes a part of the list that was asked for at a moment. Returns before which time the next one begins, 0 if there
@@ -212,7 +222,7 @@ export class Conversations {
     const row = this.#rows.get(room);
     const shown = row?.shown;
     if (!shown || row.told < this.#began) { // the list says how it stands
-      this.#moved = true;
+      this.#moved.add(room);
       if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
       return;
     }

@@ -159,6 +159,21 @@ test("after a reconnect the list is the server's, also in pages while more is sa
   assert.deepEqual([m.conversations, m.events("error")], [[], []]);
 });
 
+test("the list is whole when more rooms move to its top than a page has", async () => {
+  const talks = new Talks();
+  for (let n = 0; n < 350; n++) talks.join(`team:${n}`);
+  const m = listener();
+  const first = talks.page();
+  const said = Array.from({ length: 250 }, (_, n) => talks.say(`team:${n}`, "bob", "before its page has come"));
+  const s = await up(m, { conversations: first });
+  s.say(...said, { push: { messages: [{ room: "team:of-others", offset: 1, at: 1, body: 1 }] } });
+  for (let second = 0; second < 18; second++) { // each of them is read, at the server's rate
+    await talks.answer(s);
+    await pass(1_000);
+  }
+  same(m, talks);
+});
+
 test("what is said in rooms that were not entered is told: once, in order and without holes", async () => {
   const talks = new Talks();
   for (const room of ["team:a", "team:b"]) {
