@@ -1,0 +1,62 @@
+package actors
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"muster/actors/link"
+	"muster/actors/row"
+)
+
+// A key that browsers have subscribed with must never be lost, nor another be made beside it.
+func TestTheVAPIDKeyIsToldWhenItIsDurable(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		ask := func(private bool) uint64 {
+			defer pass(time.Second)
+			return e.ask(link.VapidShard, link.AskVapid(private).GetAsk())
+		}
+		key := func(call uint64) *link.VapidKey { return e.answer(call).GetAnswer().GetVapid() }
+		d.hold(true)
+		lost := ask(false)
+		d.lose(link.VapidShard, true)
+		first, second := ask(false), ask(true)
+		if key(lost) != nil || key(first) != nil || key(second) != nil {
+			t.Fatal("a key is told before its commit")
+		}
+		d.hold(false)
+		pass(time.Second)
+		d.lose(link.VapidShard, true)
+		later, public := ask(false), key(first).GetPublic()
+		if public == "" || key(second).GetPublic() != public || key(later).GetPublic() != public {
+			t.Fatalf("%q, %q, %q", public, key(second).GetPublic(), key(later).GetPublic())
+		}
+		if len(key(first).Private) != 0 || len(key(second).Private) != 32 {
+			t.Error("the private key is for who asks for it, and nobody else")
+		}
+	})
+}
+
+// Each service has a cursor of its own, and none is stored beside nodes that know no such row.
+func TestCursorsOfPushServices(t *testing.T) {
+	var upgraded atomic.Bool
+	onDisk(t, 1, Config{Push: true, Upgraded: upgraded.Load}, func(c *cluster, d *disk) {
+		google := PushEvents{c.node, "google"}
+		if err := google.SetHookCursor(5, 7, nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, stored, _ := d.Get(5, row.PushCursorKey("google")); stored {
+			t.Error("stored during an upgrade")
+		}
+		upgraded.Store(true)
+		if err := google.SetHookCursor(5, 8, nil); err != nil {
+			t.Fatal(err)
+		}
+		own, _ := google.HookCursor(5)
+		other, _ := PushEvents{c.node, "apple"}.HookCursor(5)
+		if webhook, _ := c.node.HookCursor(5); own != 8 || other != 0 || webhook != 0 {
+			t.Errorf("cursors %d, %d, %d", own, other, webhook)
+		}
+	})
+}
