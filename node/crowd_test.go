@@ -5,6 +5,7 @@ package node_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,65 +18,73 @@ import (
 	"muster/node"
 )
 
-// Large rooms come to the truth by themselves when a node dies that held a third of their occupants, whether it led the
-// room or not: at clients, and by HTTP.
-func TestLargeRoomsOutliveANode(t *testing.T) {
+// Large rooms come to the truth by themselves, at clients and by HTTP, when an edge dies, and then the node that leads
+// them. Each takes a fifth of the occupants along.
+func TestLargeRoomsOutliveNodes(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	cfg := node.Config{GraceSilence: time.Second, APIKey: []string{backendKey}}
+	cfg := node.Config{
+		GraceSilence: time.Second, APIKey: []string{backendKey}, ClusterSecret: []string{strings.Repeat("s", 32)},
+	}
 	nodes := must(node.StartCluster(ctx, 3, cfg))
-	defer nodes.Stop()
-	const size = 390 // with long infos two thirds of them are still more than a page
+	t.Cleanup(nodes.Stop)
+	cfg.Role, cfg.Bind, cfg.Join = "edge", "127.0.0.1", []string{nodes[0].Gossip()}
+	for _, cfg.NodeName = range []string{"e1", "e2"} {
+		nodes = append(nodes, start(t, cfg))
+	}
+	const size = 420 // with long infos three fifths of them are still more than a page
+	front, dead := nodes[4], map[*node.Node]bool{}
 	var rooms []*muster.Room
 	for _, mode := range []muster.RoomMode{muster.ModeMerged, muster.ModeCounted} {
-		ids := []string{roomLedBy(ctx, t, nodes[1], mode, "n1"), roomLedBy(ctx, t, nodes[1], mode, "n2", "n3")}
-		looker := connect(t, nodes[1], "looker-"+string(mode), muster.Options{})
-		defer looker.Close()
-		look := func(id string) {
-			rooms = append(rooms, must(looker.EnterRoom(ctx, muster.RoomOptions{Room: id, SubscribeOnly: true})))
+		id := inFirstShard(mode)
+		awaitAPI(ctx, t, front, "POST", "/v1/rooms", `{"room":"`+id+`","settings":{"enter":"everyone"}}`, "")
+		look := func(user string) {
+			c := connect(t, front, user+string(mode), muster.Options{})
+			rooms = append(rooms, enter(t, c, muster.RoomOptions{Room: id, SubscribeOnly: true}))
 		}
-		look(ids[0]) // sees it fill
-		for _, c := range fill(t, nodes, mode, size, ids) {
-			defer c.Close()
-		}
-		look(ids[1])
+		look("early")
+		fill(t, nodes, mode, size, id)
+		look("late")
 	}
-	agree := func(stays func(i int) bool) {
+	agree := func() {
 		t.Helper()
 		for _, r := range rooms {
 			kind, _, _ := strings.Cut(r.Name(), ":")
 			var want []string
 			for i := range size {
-				if stays(i) {
+				if !dead[nodes[i%len(nodes)]] {
 					want = append(want, fmt.Sprintf("%s%03d", kind, i))
 				}
 			}
-			await(ctx, t, func() string { return differs(ctx, t, nodes[1], r, kind, want) })
+			await(ctx, t, func() string { return differs(ctx, t, front, r, kind, want) })
 		}
 	}
-	agree(func(int) bool { return true })
-	nodes[0].Kill()
-	agree(func(i int) bool { return i%3 != 0 })
+	kill := func(name string) {
+		n := nodes[slices.IndexFunc(nodes, func(n *node.Node) bool { return n.Name() == name })]
+		n.Kill()
+		dead[n] = true
+	}
+	agree()
+	kill("e1")
+	agree()
+	var doc struct{ Shards []struct{ Leader string } }
+	await(ctx, t, func() string {
+		_ = json.Unmarshal(awaitAPI(ctx, t, nodes[0], "GET", "/v1/cluster", "", ""), &doc)
+		if len(doc.Shards) == 0 || doc.Shards[0].Leader == "" {
+			return "nobody leads the rooms"
+		}
+		return ""
+	})
+	kill(doc.Shards[0].Leader)
+	agree()
 }
 
-// roomLedBy makes a room that is open to all, of a shard that one of some nodes leads.
-func roomLedBy(ctx context.Context, t *testing.T, n *node.Node, kind muster.RoomMode, leaders ...string) (id string) {
-	await(ctx, t, func() string {
-		var doc struct{ Shards []struct{ Leader string } }
-		if err := json.Unmarshal(awaitAPI(ctx, t, n, "GET", "/v1/cluster", "", ""), &doc); err != nil {
-			return err.Error()
+func inFirstShard(kind muster.RoomMode) string {
+	for i := 0; ; i++ {
+		if id := fmt.Sprint(kind, ":", i); link.ShardOf("default", link.KindRoom, id) == 0 {
+			return id
 		}
-		for i := range 1000 {
-			id = fmt.Sprint(kind, ":", leaders[0], "-", i)
-			if !slices.Contains(leaders, doc.Shards[link.ShardOf("default", link.KindRoom, id)].Leader) {
-				continue
-			}
-			awaitAPI(ctx, t, n, "POST", "/v1/rooms", `{"room":"`+id+`","settings":{"enter":"everyone"}}`, "")
-			return ""
-		}
-		return fmt.Sprint(leaders, " lead nothing")
-	})
-	return id
+	}
 }
 
 // await waits until nothing is wrong.
@@ -90,30 +99,39 @@ func await(ctx context.Context, t *testing.T, wrong func() string) {
 	}
 }
 
-// fill lets users enter rooms, by one node after the other. Those who show their state to nobody make a room counted.
-func fill(t *testing.T, nodes node.Cluster, mode muster.RoomMode, size int, rooms []string) []*muster.Client {
-	clients := make([]*muster.Client, size)
+// fill lets users enter a room, by one node after the other. Those who show their state to nobody make it counted.
+func fill(t *testing.T, nodes node.Cluster, mode muster.RoomMode, size int, room string) {
 	var all sync.WaitGroup
-	for i := range clients {
+	for i := range size {
 		c := connect(t, nodes[i%len(nodes)], fmt.Sprintf("%s%03d", mode, i), muster.Options{})
-		clients[i] = c
 		all.Go(func() {
 			if mode == muster.ModeCounted {
 				shy := muster.Audience{State: &muster.Rule{Rule: "nobody"}}
-				if err := c.SetAudience(t.Context(), shy); err != nil {
-					t.Error(err)
-				}
+				insist(t, func() error { return c.SetAudience(t.Context(), shy) })
 			}
-			for _, id := range rooms {
-				how := muster.RoomOptions{Room: id, EnterOnly: true, Info: strings.Repeat("i", 1000)}
-				if _, err := c.EnterRoom(t.Context(), how); err != nil {
-					t.Error(err)
-				}
-			}
+			enter(t, c, muster.RoomOptions{Room: room, EnterOnly: true, Info: strings.Repeat("i", 1000)})
 		})
 	}
 	all.Wait()
-	return clients
+}
+
+func enter(t *testing.T, c *muster.Client, how muster.RoomOptions) (r *muster.Room) {
+	insist(t, func() (err error) {
+		r, err = c.EnterRoom(t.Context(), how)
+		return err
+	})
+	return r
+}
+
+// insist tries again while that can help: the shards of a new cluster move.
+func insist(t *testing.T, try func() error) {
+	err := try()
+	for refused := (*muster.Error)(nil); errors.As(err, &refused) && refused.Retryable; err = try() {
+		<-time.After(100 * time.Millisecond)
+	}
+	if err != nil {
+		t.Error(err)
+	}
 }
 
 // differs says what a client or the HTTP API has of a room that is not so; "" if nothing.
