@@ -65,7 +65,7 @@ func (r *receiver) live(work, ctx context.Context) {
 		if r.rnd.IntN(3) == 0 {
 			unread = r.write(ctx)
 		} else {
-			unread = r.visit(ctx)
+			unread = r.visit(work, ctx)
 		}
 		if unread != 0 {
 			r.b.note(func() { r.b.owed[r.pushKey] = append(r.b.owed[r.pushKey], unread) })
@@ -83,7 +83,7 @@ func (r *receiver) write(ctx context.Context) uint64 {
 }
 
 // visit is there while a message comes, and returns it unless it has read it.
-func (r *receiver) visit(ctx context.Context) (unread uint64) {
+func (r *receiver) visit(work, ctx context.Context) (unread uint64) {
 	var span *presentSpan
 	connection := func(c sdk.Connection) {
 		r.b.note(func() {
@@ -110,7 +110,7 @@ func (r *receiver) visit(ctx context.Context) (unread uint64) {
 		}
 	})
 	unread = r.write(ctx)
-	if pause(ctx, time.Duration(r.rnd.Int64N(int64(2*pushStays)))); r.rnd.IntN(3) == 0 {
+	if pause(work, time.Duration(r.rnd.Int64N(int64(2*pushStays)))); r.rnd.IntN(3) == 0 {
 		_, _ = client.Read(ctx, r.about, unread) // whatever became of it, no push is owed
 		return 0
 	}
