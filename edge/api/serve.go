@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -61,6 +62,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 type recorder struct {
 	http.ResponseWriter
 	status int
+	broken error // of the last write
 }
 
 func (w *recorder) WriteHeader(status int) {
@@ -70,11 +72,18 @@ func (w *recorder) WriteHeader(status int) {
 	w.ResponseWriter.WriteHeader(status)
 }
 
-func (w *recorder) Write(b []byte) (int, error) {
+func (w *recorder) Write(b []byte) (n int, err error) {
 	if w.status == 0 {
 		w.status = http.StatusOK
 	}
-	return w.ResponseWriter.Write(b)
+	n, w.broken = w.ResponseWriter.Write(b)
+	return n, w.broken
+}
+
+// hungUp reports that a panic is the library's word for an answer that its caller has not waited for.
+func (w *recorder) hungUp(p any) bool {
+	err, ok := p.(error)
+	return ok && errors.Is(err, w.broken)
 }
 
 func (w *recorder) Unwrap() http.ResponseWriter { return w.ResponseWriter }
@@ -96,8 +105,10 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			if p == http.ErrAbortHandler {
 				panic(p)
 			}
-			a.metrics.panics.Inc()
-			a.cfg.Log.Error("api: panic", "route", route, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+			if !rec.hungUp(p) {
+				a.metrics.panics.Inc()
+				a.cfg.Log.Error("api: panic", "route", route, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+			}
 			if rec.status == 0 {
 				writeError(rec, Fail(wire.CodeInternal, 0, ""))
 			} else {
