@@ -45,7 +45,9 @@ type talkBug struct {
 
 var talkBugs = []talkBug{
 	{name: "a message is answered before it is stored", in: "store", disk: func(d *disk) { d.hasty = true }},
-	{name: "what a room tells a list is not stored", in: "store", disk: func(d *disk) { d.drops = row.Transfers().From }},
+	{name: "what a room tells a list is not stored", in: "store", disk: func(d *disk) {
+		d.drops = row.Transfers().From
+	}},
 	{name: "a message is sent again under a new id", in: "edge", newIDs: true},
 }
 
@@ -179,7 +181,9 @@ func playTalk(t *testing.T, seed uint64, bug talkBug) (wrong []string, trace str
 		s.rooms = []string{"team:a", "team:b"}
 		for _, room := range s.rooms {
 			first := &wire.RoomCreate{Kind: "team", Members: []string{simUser(0), simUser(1)}}
-			c.edges[0].replied(c.edges[0].tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: first}}))
+			c.edges[0].replied(c.edges[0].tell(room, &wire.Command{
+				Method: &wire.Command_RoomCreate{RoomCreate: first},
+			}))
 		}
 		if bug.disk != nil {
 			d.mu.Lock()
