@@ -14,9 +14,9 @@ const RUN_MS = 5 * 60_000; // messages of one author within this time stand toge
 /** @param {Message} m */
 export const isMine = (m) => m.from === me || m.state !== "sent";
 
-/** This chat writes {"text": …}; other programs may write any JSON. @param {Pick<Message, "body" | "text">} m */
-export function textOf({ body, text }) {
-  const said = text ?? Object(body).text ?? body; // text: of a message that grows
+/** This chat writes {"text": …}; other programs may write any JSON. @param {Pick<Message, "body" | "text" | "open">} m */
+export function textOf({ body, text, open }) {
+  const said = text ?? Object(body).text ?? (open ? "…" : body); // text: of a message that grows
   return typeof said === "string" ? said : (JSON.stringify(said) ?? "Deleted message");
 }
 
@@ -93,7 +93,7 @@ export function notice({ from, offset, members = [], changed }) {
     offset === 1 && `${nameOf(from)} started the group${added.length ? ` with ${added.join(", ")}` : ""}.`,
     offset !== 1 && members.some(({ user, role }) => user === from && role) && `${nameOf(from)} joined.`,
     offset !== 1 && added.length > 0 && `${nameOf(from)} added ${added.join(", ")}.`,
-    ...members.map(({ user, role }) => !role && `${nameOf(user)} left.`),
+    ...members.map(({ user, role }) => !role && `${nameOf(user)} ${user === from ? "left" : "was removed"}.`),
     name && `${nameOf(from)} named the group “${name}”.`,
   ].filter(Boolean);
   return lines.length > 0 && h("li.notice", { "data-key": offset }, lines.join(" "));
