@@ -180,7 +180,6 @@ function grown(text, piece) {
 const AHEAD = 100;
 const SHOWN = 500;
 const PAGE = 100;
-const UNKNOWN_TARGET = 102;
 /** @internal Whether an entry stands for one that this user is not to know. */
 const blank = (entry) => Object.keys(entry).every((key) => [
 	"room",
@@ -320,7 +319,7 @@ var Log = class {
 			if (this.#reading !== conn) return;
 			this.#reading = void 0;
 			const error = thrown;
-			if (this.#most || error.code !== UNKNOWN_TARGET) this.#on.amiss(conn, error, () => void this.read(conn));
+			if (this.#most || error.code !== 102) this.#on.amiss(conn, error, () => void this.read(conn));
 		}
 		if (this.#bare) await this.#precede(conn);
 	}
@@ -733,7 +732,8 @@ var Conversations = class {
 			if (owed !== this.#owed) return;
 			if (error.retryable) return this.#owe(room, offset, opened);
 			this.#keep(room);
-			if (opened) this.#on.error(error);
+			const removed = this.#lists && error.code === 102;
+			if (opened && !removed) this.#on.error(error);
 		}
 	}
 };

@@ -1,6 +1,6 @@
 import type { Conn } from "./conn.js";
 import { type MusterError, asError } from "./error.js";
-import { blank } from "./log.js";
+import { UNKNOWN_TARGET, blank } from "./log.js";
 import type { Position } from "./outbox.js";
 import type { SafeStore } from "./storage.js";
 import type * as wire from "./wire.js";
@@ -301,7 +301,8 @@ export class Conversations {
       if (owed !== this.#owed) return;
       if (error.retryable) return this.#owe(room, offset, opened);
       this.#keep(room);
-      if (opened) this.#on.error(error);
+      const removed = this.#lists && error.code === UNKNOWN_TARGET; // the list tells that
+      if (opened && !removed) this.#on.error(error);
     }
   }
 }

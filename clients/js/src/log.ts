@@ -9,7 +9,8 @@ import type * as wire from "./wire.js";
 const AHEAD = 100; // entries that wait for what is missing before them
 const SHOWN = 500; // entries that a room has at hand, beside those that the application has asked for
 const PAGE = 100;
-const UNKNOWN_TARGET = 102;
+/** @internal */
+export const UNKNOWN_TARGET = 102;
 
 /** @internal Whether an entry stands for one that this user is not to know. */
 export const blank = (entry: wire.RoomMessage) =>

@@ -461,3 +461,16 @@ test("what was sent to a conversation that is not entered is not kept", async ()
   await sent;
   assert.deepEqual(m.messages("team:a"), []);
 });
+
+test("reading the entry that removes the user is no error", async () => {
+  const talks = new Talks();
+  talks.join("team:a");
+  const m = listener();
+  const s = await up(m, { conversations: talks.page() });
+  s.say(talks.write("team:a", "bob", { members: [{ user: "alice" }] }));
+  m.read("team:a");
+  await turn();
+  s.say({ id: s.of("read")[0].id, error: { code: 102, name: "UNKNOWN_TARGET", message: "there is no room team:a" } });
+  await turn();
+  assert.deepEqual(m.events("error"), []);
+});
