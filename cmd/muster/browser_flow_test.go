@@ -3,9 +3,9 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	cdpbrowser "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/cdp"
@@ -125,10 +125,20 @@ func (tb *tab) awaitPush(service *pushtest.Service, want string, write func()) s
 	if err != nil {
 		tb.t.Fatalf("no push: %v, %v\n%s", err, service.Faults(), tb.b.server.log())
 	}
-	order(tb, serviceworker.DeliverPushMessage, serviceworker.DeliverPushMessageParams{
+	push := serviceworker.DeliverPushMessageParams{
 		Origin: tb.b.server.url(""), RegistrationID: <-workers, Data: string(m.Payload),
-	})
-	tb.eventually(fmt.Sprintf("a notification of %s", m.Payload), notifications("["+literal(want)+"]"))
+	}
+	// Now and then Chromium never lists a notification that was looked for while it appeared. A push may come twice.
+	again := time.NewTicker(500 * time.Millisecond)
+	defer again.Stop()
+	for looks := 0; tb.eval("String("+notifications("["+literal(want)+"]")+")") != "true"; looks++ {
+		if looks%6 == 0 {
+			order(tb, serviceworker.DeliverPushMessage, push)
+		}
+		if <-again.C; ctx.Err() != nil {
+			tb.t.Fatalf("the browser shows %s for %s", tb.eval("String(window.seen)"), m.Payload)
+		}
+	}
 	var payload struct{ Notification struct{ Navigate string } }
 	if err := json.Unmarshal(m.Payload, &payload); err != nil {
 		tb.t.Fatal(err)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +16,8 @@ func (b *browser) testGuide(t *testing.T) {
 	service := pushService(t)
 	blocks[0].text = strings.TrimSpace(blocks[0].text) + " " + strings.Join(service.Flags(), " ") + "\n"
 	blocks[0].text = strings.Replace(blocks[0].text, ":", `':'`, 1) // its port is not to be replaced by a free one
-	backend := runBlocks(t, blocks[:production]).free("127.0.0.1:3000")
+	desk := runBlocks(t, blocks[:production])
+	backend, rooms := desk.free("127.0.0.1:3000"), "http://"+desk.free("127.0.0.1:8001")+"/v1/rooms"
 	own := &browser{root: b.root, server: &demoServer{t: t, address: backend, process: &process{}}}
 	last := func(want string) string { return text("#messages li:last-child", want) }
 
@@ -33,7 +35,10 @@ func (b *browser) testGuide(t *testing.T) {
 
 	bob.click("#notify")
 	bob.eventually("subscribed", not(shown("#notify")))
-	tap := bob.awaitPush(service, "ann · team:general: later", func() { ann.keys("#text", "later\r") })
+	tap := bob.awaitPush(service, "ann · team:new: later", func() { // the next push of the first room would take 30 s
+		devCall(t, http.MethodPost, rooms, `{"room":"team:new","members":["ann","bob"]}`)
+		devCall(t, http.MethodPost, rooms+"/team:new/messages?user=ann", `{"body":{"text":"later"},"preview":"later"}`)
+	})
 	bob.do(chromedp.Navigate(tap))
 	bob.eventually("the room is open", last("ann: later "))
 }
