@@ -74,11 +74,13 @@ func TestMergedRoomIsReadByPages(t *testing.T) {
 		if want := []string{"3 merged", "4 merged", "5001 counted"}; !slices.Equal(counts, want) {
 			t.Errorf("the counts were %v", counts)
 		}
-		go page("x", `"room.window":{"count":5001,"mode":"counted","more":true,"occupants":`+names("y")+`}`)
-		if w, err := c.Window(t.Context(), "hall:1", "x", 1); err != nil || !w.More || w.Count != 5001 ||
-			w.Mode != ModeCounted || w.Occupants[0].User != "y" {
-			t.Error(w, err)
-		}
+		go func() {
+			if w, err := c.Window(t.Context(), "hall:1", "x", 1); err != nil || !w.More || w.Count != 5001 ||
+				w.Mode != ModeCounted || w.Occupants[0].User != "y" {
+				t.Error(w, err)
+			}
+		}()
+		page("x", `"room.window":{"count":5001,"mode":"counted","more":true,"occupants":`+names("y")+`}`)
 		has("")
 		c.Close()
 		p.end()
