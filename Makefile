@@ -26,7 +26,7 @@ demo:
 	@echo "Building Muster: seconds, but minutes for the first time, when Go fetches and compiles the libraries."
 	@echo "Then a node starts here and prints the address of the demo page. Ctrl-C ends it."
 	@$(MAKE) --no-print-directory build
-	$(BIN) serve --dev
+	$(BIN) serve --dev --push
 
 build:
 	$(BUILD) -o $(BIN) ./cmd/muster

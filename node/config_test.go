@@ -31,3 +31,13 @@ func TestOddKeysAreNamed(t *testing.T) {
 		t.Errorf("%d keys, %v (%v)", len(list), skipped, err)
 	}
 }
+
+// Readers of events that were written for the first release meet no new kinds, also when they try it out.
+func TestTryingOutPushesOnlyWhenAsked(t *testing.T) {
+	for _, push := range []bool{false, true} {
+		c := Config{Dev: true, Push: push}
+		if c.TryOut(func(string) bool { return false }); (c.WebPushSubject != "") != push {
+			t.Errorf("push %v: webpush-subject is %q", push, c.WebPushSubject)
+		}
+	}
+}

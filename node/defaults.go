@@ -58,7 +58,7 @@ func (c *Config) TryOut(given func(setting string) bool) (set []string) {
 	if !given("client-rooms") {
 		c.ClientRooms, set = true, append(set, "client-rooms")
 	}
-	if !given("webpush-subject") && (c.Push || !given("push")) {
+	if c.Push && !given("webpush-subject") {
 		c.WebPushSubject, set = devSubject, append(set, "webpush-subject")
 	}
 	if !given("data") {

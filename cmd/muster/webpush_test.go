@@ -79,7 +79,7 @@ func TestWebPushInABrowser(t *testing.T) {
 // Browsers that have subscribed are of no use to a server with another key.
 func TestTheVAPIDKeyIsInBackups(t *testing.T) {
 	file, restored := filepath.Join(t.TempDir(), "backup"), t.TempDir()
-	_, _, api := serveChild(t)
+	_, _, api := serveChild(t, "--push")
 	key := devCall(t, http.MethodGet, api+"/v1/webpush/key", "")
 	if err := os.WriteFile(file, []byte(devCall(t, http.MethodGet, api+"/v1/backup", "")), 0o600); err != nil {
 		t.Fatal(err)
@@ -87,7 +87,7 @@ func TestTheVAPIDKeyIsInBackups(t *testing.T) {
 	if code := spawn(t, "restore", file, "--data", restored).exit(); code != 0 {
 		t.Fatalf("restore ended with %d", code)
 	}
-	_, _, api = serveChild(t, "--data", restored)
+	_, _, api = serveChild(t, "--push", "--data", restored)
 	if again := devCall(t, http.MethodGet, api+"/v1/webpush/key", ""); again != key {
 		t.Fatalf("the key was %s, and is %s", key, again)
 	}

@@ -122,7 +122,7 @@ func (r *runner) server(flags ...string) (*target, error) {
 func (r *runner) serveArgs(name string, flags ...string) []string {
 	args := append([]string{
 		"serve", "--dev", "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--node-name", name, "--pprof",
-		"--log-level", "warn", "--push=false", // as without --dev
+		"--log-level", "warn",
 	}, raised...)
 	return append(append(args, flags...), r.opt.Serve...)
 }

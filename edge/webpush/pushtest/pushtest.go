@@ -59,9 +59,9 @@ func Start(dir string) (*Service, error) {
 // Close ends a service that was started.
 func (s *Service) Close() { s.server.Close() }
 
-// Flags let `muster serve` send here.
+// Flags let `muster serve --dev` send here.
 func (s *Service) Flags() []string {
-	return []string{"--webpush-hosts", s.Host, "--webpush-ca", s.CAFile}
+	return []string{"--push", "--webpush-hosts", s.Host, "--webpush-ca", s.CAFile}
 }
 
 // Refuse has f asked about each request: a status other than 0 is the answer. nil ends that.

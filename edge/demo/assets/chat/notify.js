@@ -35,8 +35,9 @@ const ringing = () => muster.push.state === "on" || (asked && window.Notificatio
 
 /** @param {Error} error */
 function explain(error) {
-  if (error.name !== "PUSH_FAILED") throw error;
-  throw new Error("The browser reaches no push service, so notifications come only while this tab is open.");
+  const why = { PUSH_FAILED: "The browser reaches no push service", NOT_AVAILABLE: "The server runs without --push" };
+  if (error.name !== "PUSH_FAILED" && error.name !== "NOT_AVAILABLE") throw error;
+  throw new Error(`${why[error.name]}, so notifications come only while this tab is open.`);
 }
 
 const loud = () => muster.conversations.filter((c) => c.muted_until <= Date.now());
