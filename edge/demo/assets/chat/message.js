@@ -14,7 +14,10 @@ const RUN_MS = 5 * 60_000; // messages of one author within this time stand toge
 /** @param {Message} m */
 export const isMine = (m) => m.from === me || m.state !== "sent";
 
-/** This chat writes {"text": …}; other programs may write any JSON. @param {Pick<Message, "body" | "text" | "open">} m */
+/**
+ * This chat writes {"text": …}; other programs may write any JSON.
+ * @param {Pick<Message, "body" | "text" | "open">} m
+ */
 export function textOf({ body, text, open }) {
   const said = text ?? Object(body).text ?? (open ? "…" : body); // text: of a message that grows
   return typeof said === "string" ? said : (JSON.stringify(said) ?? "Deleted message");
