@@ -12,6 +12,7 @@ import (
 	"muster/actors"
 	"muster/actors/link"
 	"muster/edge/hooks"
+	"muster/edge/secret"
 	"muster/edge/webpush"
 )
 
@@ -58,7 +59,7 @@ func (c *Config) pushRoots() (*x509.CertPool, error) {
 		return nil, fmt.Errorf("webpush-ca: %w", err)
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(text) {
+	if !roots.AppendCertsFromPEM(secret.PEM(text)) {
 		return nil, fmt.Errorf("webpush-ca: %s holds no certificate in PEM", c.WebPushCA)
 	}
 	return roots, nil

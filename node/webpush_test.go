@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -49,7 +51,7 @@ func TestWebPushInACluster(t *testing.T) {
 	defer service.Close()
 	nodes := must(node.StartCluster(ctx, 3, node.Config{
 		APIKey: []string{backendKey}, WebPushSubject: "mailto:ops@app.example",
-		WebPushHosts: []string{service.Host}, WebPushCA: service.CAFile,
+		WebPushHosts: []string{service.Host}, WebPushCA: asNotepadSaves(t, service.CAFile),
 	}))
 	defer nodes.Stop()
 	keys := make([]struct{ Key string }, 4*len(nodes))
@@ -126,4 +128,11 @@ func TestWebPushRefusals(t *testing.T) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}
+}
+
+// asNotepadSaves is a copy of a file with a byte order mark and the ends of lines of Windows.
+func asNotepadSaves(t *testing.T, file string) string {
+	text, saved := must(os.ReadFile(file)), filepath.Join(t.TempDir(), "saved")
+	must(0, os.WriteFile(saved, []byte("\ufeff"+strings.ReplaceAll(string(text), "\n", "\r\n")), 0o600))
+	return saved
 }
