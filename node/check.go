@@ -120,6 +120,12 @@ func (c *Config) checkCache() error {
 }
 
 func (c *Config) checkHooks() error {
+	switch { // else nothing would be checked, and nobody told
+	case c.CheckHook != "" && len(c.CheckRooms) == 0:
+		return fmt.Errorf("check-rooms: none is named; write kinds such as team, or *")
+	case c.CheckHook == "" && slices.ContainsFunc(c.CheckRooms, func(kind string) bool { return kind != "*" }):
+		return fmt.Errorf("check-rooms: there is no check-hook to ask; set both or neither")
+	}
 	for _, h := range []string{c.AudienceHook, c.Webhook, c.CheckHook} {
 		if h == "" {
 			continue

@@ -115,6 +115,8 @@ func TestCheckSaysWhatToDo(t *testing.T) {
 		"two keys":            {append(key, "--jwt-key-file", "x"), "leave one out"},
 		"proxy":               {append(key, "--trusted-proxy", "10.0.0"), "want a network like 10.0.0.0/8"},
 		"origin":              {append(key, "--origin", "htps://app.example"), `origin: "htps://app.example" can never match`},
+		"no check-hook":       {append(key, "--check-rooms", "forum"), "check-rooms: there is no check-hook"},
+		"nothing to check":    {append(key, "--check-hook", "https://a.example", "--check-rooms", ""), "check-rooms: none"},
 		"another origin":      {append(key, "--origin", "htps://a.example,https://b.example"), ""},
 		"origin is fine":      {append(key, "--origin", `["https://App.example:443/"]`), ""},
 		"drain":               {append(key, "--drain-window", "11m"), "drain-window: 11m0s is out of range"},
