@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,61 +12,28 @@ import (
 	"strings"
 	"testing"
 
-	cdpbrowser "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/cdp"
-	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/cdproto/serviceworker"
 	"github.com/chromedp/chromedp"
-
-	"muster/edge/webpush/pushtest"
 )
 
 // The page of docs/webpush.md in a real browser, with the real service worker. The browser reaches no push service:
 // its subscription is one of package pushtest, and what that has decrypted is handed to it as a push.
 func TestWebPushInABrowser(t *testing.T) {
 	root := startBrowser(t, chromium(t))
-	service, err := pushtest.Start(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer service.Close()
+	service := pushService(t)
 	process, ws, api := serveChild(t, service.Flags()...)
 	origin := pushSite(t, "http://"+strings.TrimSuffix(strings.TrimPrefix(ws, "ws://"), "/v1/ws"))
 	b := &browser{root, &demoServer{t: t, process: process, address: strings.TrimPrefix(origin, "http://")}}
 
-	tab := b.tab(t, root, "/blank")
-	workers := make(chan serviceworker.RegistrationID, 100)
-	if err := chromedp.Listen(tab.ctx, func(ev any) {
-		if e, ok := ev.(*serviceworker.EventWorkerRegistrationUpdated); ok && len(e.Registrations) > 0 {
-			workers <- e.Registrations[0].RegistrationID
-		}
-	}); err != nil {
-		t.Fatal(err)
-	}
-	order(tab, serviceworker.Enable, cdp.Empty{})
-	order(tab, page.AddScriptToEvaluateOnNewDocument,
-		page.AddScriptToEvaluateOnNewDocumentParams{Source: service.Script()})
-	order(tab, cdpbrowser.SetPermission, cdpbrowser.SetPermissionParams{
-		Permission: &cdpbrowser.PermissionDescriptor{Name: "notifications"}, Setting: "granted", Origin: origin,
-	})
-	tab.do(chromedp.Navigate(origin + "/chat"))
+	tab := b.ringing(t, "/chat", service.Script())
 	tab.eventually("connected", `window.muster?.connected && muster.push.state === "off"`)
 	tab.click("button")
 	tab.eventually("subscribed", `muster.push.state === "on" && document.querySelector("button").hidden`)
-	subscription := service.Browser(tab.eval(`JSON.parse(localStorage.pushtest).endpoint`))
-	tab.do(chromedp.Evaluate[chromedp.Void](`muster.close()`), chromedp.Navigate(origin+"/blank"))
-
-	devCall(t, http.MethodPost, api+"/v1/rooms", `{"room":"team:a","members":["ann","bob"]}`)
-	devCall(t, http.MethodPost, api+"/v1/rooms/team:a/messages?user=ann", `{"body":"hi","preview":"<b>hi</b> 👋"}`)
-	ctx, cancel := context.WithTimeout(t.Context(), soon)
-	defer cancel()
-	m, err := subscription.Next(ctx)
-	if err != nil {
-		t.Fatalf("%v, %v\n%s", err, service.Faults(), b.server.log())
-	}
-	order(tab, serviceworker.DeliverPushMessage,
-		serviceworker.DeliverPushMessageParams{Origin: origin, RegistrationID: <-workers, Data: string(m.Payload)})
-	tab.eventually("a notification", notifications(`["ann · team:a: <b>hi</b> 👋"]`))
+	tab.run(`muster.close()`)
+	tab.awaitPush(service, "ann · team:a: <b>hi</b> 👋", func() {
+		devCall(t, http.MethodPost, api+"/v1/rooms", `{"room":"team:a","members":["ann","bob"]}`)
+		devCall(t, http.MethodPost, api+"/v1/rooms/team:a/messages?user=ann", `{"body":1,"preview":"<b>hi</b> 👋"}`)
+	})
 
 	tab.do(chromedp.Navigate(origin + "/chat"))
 	tab.eventually("still subscribed", `window.muster?.push.state === "on"`)
@@ -118,7 +84,6 @@ func pushSite(t *testing.T, muster string) (origin string) {
 	to, _ := url.Parse(muster)
 	mux := http.NewServeMux()
 	mux.Handle("/", httputil.NewSingleHostReverseProxy(to))
-	mux.HandleFunc("/blank", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") })
 	mux.HandleFunc("/chat", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, `<html><button>Notify me</button><script type="module">
 			const { token } = await (await fetch("/demo/token",
