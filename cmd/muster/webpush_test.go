@@ -63,7 +63,7 @@ func TestTheVAPIDKeyIsInBackups(t *testing.T) {
 func notifications(want string) string {
 	return fmt.Sprintf(`(navigator.serviceWorker.getRegistration("/muster-push/").then((r) => r.getNotifications())
 		.then((all) => window.seen = JSON.stringify(all.map((n) => n.title + ": " + n.body))),
-		window.seen === %q)`, want)
+		window.seen === JSON.stringify(%s))`, want)
 }
 
 func order[P, R any](tb *tab, command cdp.Command[P, R], params P) {
