@@ -25,9 +25,10 @@
 //	load.go, opening.go, handover.go      users read back; shards that open, close and move
 //	ask.go, confirm.go, events.go         answers for the API, linearizable reads, events
 //	transfers.go, replies.go              changes for other shards, and answers that wait for them
+//	naming.go                             who names a user that is erased
 //	own.go, ownrows.go, two.go            actors of package chat: rooms that last, and lists of conversations
 //	follows.go, roomevents.go             who is told what such a room says
-//	push.go                               what pushers are shown of their users; push tokens
+//	push.go, webpush.go                   what pushers are shown of their users; push tokens; the VAPID key
 //	outbox.go, graph.go                   bodies of messages; contacts that the application keeps
 //	clock.go, deadlines.go                the shard's time
 //

@@ -36,7 +36,9 @@
 //	session.go, connect.go, socket.go  reconnects; what is declared anew; one socket
 //	calls.go, contacts.go, publish.go  the commands
 //	view.go, room.go, outbox.go        what comes back
-//	messages.go, sending.go            rooms that last
+//	presence.go, errors.go             what a user shows; refusals
+//	lasting.go, window.go, cast.go     rooms that last: making one, who is there, what is only shown
+//	messages.go, sending.go            their logs, read and written
 //	list.go, conversations.go          a user's list of them, kept up to date, or asked for once
 //	hear.go, members.go                what is said in all of them; who belongs to one
 //	chat.go, receipts.go               reactions, messages that grow or wait; delivered and read

@@ -9,6 +9,8 @@
 // By hand are
 //
 //	limits.go, errors.go, close.go      bounds, and the tables of codes
+//	room.go, epoch.go                   ids and logs of rooms that last
+//	push.go, webpush.go                 the events of push; a browser's subscription
 //	frame.go, encode.go                 lines and frames; what the generated encoders are made of
 //	decode.go, decode_list.go, scan.go  the same for decoders, which say what is wrong and where
 //

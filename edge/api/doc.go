@@ -16,8 +16,9 @@
 //	command.go, users.go, item.go                  a command of the socket by HTTP; ids; one of a batch
 //	presence.go, lists.go, rooms.go                who is there
 //	lasting.go, message.go                         rooms that last, in the protocol's own messages
+//	members.go, chat.go, conversations.go          their members; reactions and the like; a user's list
 //	acts.go, owned.go, relations.go, contacts.go   what is done for a user
-//	publish.go, outbox.go                          messages
+//	publish.go, outbox.go, webpush.go              messages; the key of Web Push
 //	events.go, stream.go, cursor.go                what happened
 //	operator.go, health.go                         for those who run it
 package api
