@@ -9,6 +9,8 @@ import (
 
 	"muster/edge"
 	"muster/edge/hooks"
+
+	"muster/clients/wire"
 )
 
 // chatting runs a story in the room x:1, where ann has said something as entry 2.
@@ -149,6 +151,41 @@ func TestMessageForLater(t *testing.T) {
 		bob.heard(time.Minute, "moved", "!kept")
 		ann.asks(`"scheduled":{}`, "!messages")
 		cat.asks(`"scheduled":{}`, "late", `"failed":"there is no room`)
+	})
+}
+
+func TestLimitsOfAChat(t *testing.T) {
+	chatting(t, func(t *testing.T, _ *world, ann, bob, _ *client) {
+		upTo := func(c *client, most int, command func(i int) string) {
+			for i := range most {
+				c.asks(command(i))
+			}
+			c.asks(command(most), "LIMIT_EXCEEDED")
+		}
+		upTo(bob, 50, func(i int) string { return fmt.Sprintf(`"react":{"room":"x:1","offset":2,"key":"%d"}`, i) })
+		due := time.Now().Add(time.Hour).UnixMilli()
+		upTo(bob, 100, func(int) string { return fmt.Sprintf(`"send":{"room":"x:1",$id,"body":1,"due":%d}`, due) })
+		offset := ann.asks(`"send":{"room":"x:1",$id,"body":{},"open":true}`).GetSend().GetOffset()
+		upTo(ann, 8, func(i int) string {
+			piece := strings.Repeat("x", 8<<10)
+			return fmt.Sprintf(`"append":{"room":"x:1","offset":%d,"at":%d,"text":%q}`, offset, i*len(piece), piece)
+		})
+	})
+}
+
+// Who is blocked is answered as ever, and the other one sees neither its reactions nor its pieces.
+func TestBlockedInARoomOfTwo(t *testing.T) {
+	chatting(t, func(t *testing.T, _ *world, ann, bob, _ *client) {
+		room := `"room":"` + wire.DirectRoom("ann", "bob") + `"`
+		first := ann.asks(`"send":{"user":"bob",$id,"body":"hi"}`).GetSend().GetOffset()
+		ann.asks(`"room.enter":{` + room + `}`)
+		ann.asks(`"block":{"add":["bob"]}`)
+		ann.heard(time.Second)
+		bob.asks(fmt.Sprintf(`"react":{%s,"offset":%d,"key":"👎"}`, room, first), "👎")
+		open := bob.asks(`"send":{"user":"ann",$id,"body":{},"open":true}`).GetSend().GetOffset()
+		bob.asks(fmt.Sprintf(`"append":{%s,"offset":%d,"text":"piece"}`, room, open), `"length":5`)
+		ann.heard(2*time.Minute, "!👎", "!piece")
+		ann.asks(`"history":{`+room+`}`, `"hi"`, "!👎", "!piece")
 	})
 }
 
