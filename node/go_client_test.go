@@ -27,7 +27,7 @@ func nextBodies(ctx context.Context, c *muster.Client, last string) (got []strin
 	return got
 }
 
-// Clients that are given one DeviceID live side by side, as tabs do. Each goes on where it was in the outbox.
+// Clients that share one DeviceID live side by side, as tabs do. Each goes on where it was in the outbox.
 func TestOneDeviceIDForSeveralClients(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -36,6 +36,7 @@ func TestOneDeviceIDForSeveralClients(t *testing.T) {
 	dial := func(on func(muster.Connection)) *muster.Client {
 		return connect(t, n, "ann", muster.Options{
 			DeviceID: strings.Repeat("d", wire.MaxID), Outbox: new(muster.MemoryPosition), OnConnection: on,
+			ShareDevice: true,
 		})
 	}
 	first := dial(func(e muster.Connection) { told <- e })

@@ -287,7 +287,7 @@ func TestCloseCodes(t *testing.T) {
 				p.send(`{"push":{"disconnect":{"code":%d,"reason":"%s","reconnect":%v,"retry_after_ms":2000}}}`, row.Code, row.Reason, row.Code.Reconnect())
 				begin := time.Now()
 				p.close(row.Code)
-				if row.Code.Reconnect() && row.Code != wire.CloseTokenExpired || row.Code == wire.CloseReplaced {
+				if row.Code.Reconnect() && row.Code != wire.CloseTokenExpired {
 					p2, _ := srv.next(`,"done":true`)
 					if d := time.Since(begin); d < 2*time.Second || d > 3*time.Second {
 						t.Errorf("came back after %v, told 2 s", d)

@@ -23,9 +23,12 @@ type Options struct {
 	// one expires, and after the server refused one; then again and again, more and more slowly.
 	TokenFunc func(ctx context.Context) (string, error)
 	// DeviceID names the installation, [A-Za-z0-9._@+=-]{1,128}; keep it between runs.
-	// Default: a random one. Clients that are given the same one live side by side: all but the newest add to it
-	// (see Session.Device), and each is given all entries of the outbox.
+	// Default: a random one. A client that connects with the same one takes over, and this one ends with a *CloseError:
+	// so one instance of a program works through the outbox.
 	DeviceID string
+	// ShareDevice lets this one live on beside it instead, as tabs do: it adds to the id (see Session.Device), and both
+	// are given all entries of the outbox.
+	ShareDevice bool
 	// Class is desktop, mobile, web, tv or bot. Default: desktop.
 	Class string
 	// Watch lists the users to watch from the start.

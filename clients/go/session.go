@@ -136,7 +136,7 @@ func (c *Client) endIfFinal(err error, newer bool) bool {
 		<-c.ctx.Done() // Bye is about to close the client
 		return true
 	}
-	if replaced(err) {
+	if replaced(err) && c.o.ShareDevice {
 		c.stepAside()
 	} else if final(err, c.renewable()) {
 		c.o.Logger.Warn("muster: gave up", "error", err)
