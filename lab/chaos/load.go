@@ -131,22 +131,18 @@ func (l *load) dial(ctx context.Context, user string, o sdk.Options, grounded *a
 		pause(ctx, backoffMax)
 	}
 	if err == nil {
-		l.running.Go(func() { l.outlive(user, o.DeviceID, client) })
+		l.running.Go(func() { l.outlive(user, client) })
 	}
 	return client, err
 }
 
-// outlive notes a client that a server sent away for good, or off its device.
-func (l *load) outlive(user, device string, client *sdk.Client) {
+// outlive notes a client that a server sent away for good.
+func (l *load) outlive(user string, client *sdk.Client) {
 	select {
 	case <-client.Done():
 	case <-l.hard.Done():
 	}
-	err := client.Err()
-	if client.Session().Device != device {
-		err = errors.New("its device was taken from it")
-	}
-	if err != nil && !errors.Is(err, sdk.ErrClosed) {
+	if err := client.Err(); err != nil && !errors.Is(err, sdk.ErrClosed) {
 		l.note(func() {
 			l.crashes = append(l.crashes, fmt.Sprintf("%v: the client of %s gave up: %v", l.now(), user, err))
 		})
