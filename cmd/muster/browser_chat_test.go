@@ -115,6 +115,7 @@ func (b *browser) testChatByKeyboard(t *testing.T) {
 	kurt.eventually("kim is away", person("kim", "away"))
 	kim.eventually("the focus is back", focused("#me"))
 
+	kim.eventually("kurt is listed", shown(`.person[data-user="kurt"] a`))
 	kim.tabTo(`.person[data-user="kurt"] a`)
 	kurt.press("one\rtwo\r")
 	kim.eventually("the list has changed", unread(2))
@@ -131,6 +132,7 @@ func (b *browser) testChatByKeyboard(t *testing.T) {
 	kim.eventually("it is stored", ticks("read"))
 	kurt.press("four\r")
 	kim.eventually("a screen reader is told", text(`[role="status"] .unseen`, "Kurt: four"))
+	kim.eventually("and it is drawn, a frame later", says("one", "two", "three", "four"))
 	kim.press(kb.ArrowUp + kb.ArrowUp)
 	kim.tabTo(`[aria-label="Delete"]`)
 	kim.press("\r")
