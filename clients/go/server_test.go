@@ -94,10 +94,10 @@ func (srv *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if err != nil {
 			return
 		}
-		p.in <- frame
 		srv.mu.Lock()
-		stall := srv.stall
+		stall := srv.stall // before the test has the frame, upon which it may change that
 		srv.mu.Unlock()
+		p.in <- frame
 		if stall {
 			<-p.freed
 			return
