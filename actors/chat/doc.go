@@ -45,5 +45,6 @@
 //	direct.go, tell.go      rooms of two; what rooms and lists tell each other
 //	round.go, pusher.go     who has not read; what becomes of that
 //	decide.go, token.go     the rule of push; whose a push token is
+//	lobby.go                a room with seats
 //	rows.go, chat.proto     what is stored
 package chat

@@ -32,6 +32,9 @@ func (s *step) end() Reply {
 	for _, g := range s.head.Growing {
 		s.put(tailRow(g.Offset), nil)
 	}
+	if l := s.seats(); l != nil {
+		s.out.Puts = append(s.out.Puts, l.End()...)
+	}
 	s.empty()
 	s.head.Ended, s.out.Narrowed = s.now, true
 	s.put(settingsRow(), nil)

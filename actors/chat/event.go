@@ -16,7 +16,7 @@ func EventType(m *wire.RoomMessage) string {
 		return "room.reaction"
 	case len(m.Members) > 0 || m.Asks:
 		return "room.member"
-	case m.RoomChange != nil:
+	case m.RoomChange != nil || m.Lobby != nil:
 		return "room.change"
 	case m.Body != "":
 		return "room.message"

@@ -52,11 +52,11 @@ func (s *step) leaveUnnamed(user string, m *Member) {
 		s.put(memberRow(m.Other), other)
 	}
 	named := m.Named
-	changes := s.leave(user)
+	changes, status := s.withSeats(s.leave(user))
 	m.Named, s.out.Tells = named, nil // its list of conversations is gone, too
 	if len(changes) > 0 {
 		s.named = s.named[1:]
-		told := blank(s.add(&wire.RoomMessage{Members: changes[1:]}, &Member{}).Said)
+		told := blank(s.add(&wire.RoomMessage{Members: changes[1:], Lobby: status}, &Member{}).Said)
 		told.Members, s.out.Said[0] = changes, told
 	}
 }

@@ -32,7 +32,7 @@ func (s *step) join() (r Reply) {
 	case !s.in.Backend && s.settings.Join == "ask":
 		r = s.askToJoin(me)
 	default:
-		if r = s.fits(1); r.Code == core.OK {
+		if r = s.admit([]string{s.in.User}); r.Code == core.OK {
 			s.log(s.become([]string{s.in.User}, Ordinary, 0))
 		}
 	}

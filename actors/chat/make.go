@@ -24,15 +24,17 @@ func (s *step) create(m *wire.RoomCreate) Reply {
 	if s.in.User != "" {
 		owner = []string{s.in.User}
 	}
-	others := slices.DeleteFunc(unique(m.Members), func(user string) bool { return user == s.in.User })
+	others := slices.DeleteFunc(unique(m.Members), func(user string) bool {
+		return user == s.in.User || s.unwilling(user)
+	})
 	s.begin(m.Settings)
-	if over := s.fits(len(owner) + len(others)); over.Code != core.OK {
+	if over := s.admit(append(owner, others...)); over.Code != core.OK {
 		s.empty()
 		s.out.Puts = nil
 		return over
 	}
-	members := append(s.become(owner, Owner, 0), s.become(slices.DeleteFunc(others, s.unwilling), Ordinary, 0)...)
-	s.add(&wire.RoomMessage{Members: members}, &Member{})
+	members, status := s.withSeats(append(s.become(owner, Owner, 0), s.become(others, Ordinary, 0)...))
+	s.add(&wire.RoomMessage{Members: members, Lobby: status}, &Member{})
 	return s.created()
 }
 
@@ -75,6 +77,7 @@ func (s *step) get() Reply {
 
 // state is the room as the caller knows it.
 func (s *step) state() *wire.RoomState {
+	s.logSeats()
 	me := s.member(s.in.User)
 	r := &wire.RoomState{
 		Room: s.id, Members: s.head.Members, Role: me.role().word(), Settings: s.settings,
@@ -83,6 +86,9 @@ func (s *step) state() *wire.RoomState {
 	if s.reads(me) {
 		r.Epoch, r.Began = wire.EpochWord(s.Epoch()), s.head.Began
 		r.Head, r.Count, r.Ver = s.head.Offset, s.head.Count, s.head.Ver
+	}
+	if l := s.seats(); l != nil && s.may(me, Ordinary) {
+		r.Lobby = l.Snapshot()
 	}
 	return r
 }

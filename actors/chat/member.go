@@ -45,6 +45,9 @@ func (s *step) become(users []string, as Role, banned int64) (changes []*wire.Me
 	for _, user := range users {
 		m := s.member(user)
 		was := m.role()
+		if as == NoRole {
+			s.unseat(user, banned != 0)
+		}
 		if was == as && m.BannedUntil == banned && !m.Asking {
 			continue
 		}
@@ -117,7 +120,8 @@ func (s *step) ahead(until int64) uint64 {
 
 // log adds what has happened to members to the log, if something has.
 func (s *step) log(changes []*wire.MemberChange) {
-	if len(changes) == 0 {
+	changes, status := s.withSeats(changes)
+	if len(changes) == 0 && status == nil {
 		return
 	}
 	by := &Member{} // of an entry that names the caller already
@@ -125,7 +129,7 @@ func (s *step) log(changes []*wire.MemberChange) {
 		by = s.member(s.in.User)
 		s.sign(by)
 	}
-	s.add(&wire.RoomMessage{Members: changes}, by)
+	s.add(&wire.RoomMessage{Members: changes, Lobby: status}, by)
 }
 
 // leave ends a user's membership. After an owner the highest and then the oldest of the others is the owner.

@@ -39,7 +39,7 @@ func (s *step) addMembers(m *wire.RoomAdd) Reply {
 	case as != Owner && s.head.Owner != "" && slices.Contains(users, s.head.Owner) && !s.in.Backend:
 		return refuse(core.Denied, "make another member the owner instead")
 	}
-	if over := s.fits(len(others)); over.Code != core.OK {
+	if over := s.admit(slices.DeleteFunc(others, s.unwilling)); over.Code != core.OK {
 		return over
 	}
 	users = slices.DeleteFunc(users, s.unwilling)

@@ -150,7 +150,7 @@ func (s *pushSim) clear(b *inbox, upTo uint64) {
 	c := timed{at: s.now}
 	for _, m := range b.messages {
 		if m.offset <= upTo {
-			m.void = earlier(m.void, s.now+onTheWay)
+			m.void = core.Earlier(m.void, s.now+onTheWay)
 			delete(s.gone, m)
 		} else if m.void == 0 {
 			c.n++

@@ -141,7 +141,7 @@ func (s *pushStep) update(about string, n *Note, news *Unread) {
 			s.out.Puts = append(s.out.Puts, core.Put{Row: NoteRow(about)})
 			return
 		}
-		s.next = earlier(s.next, n.PushedAt+pushEvery)
+		s.next = core.Earlier(s.next, n.PushedAt+pushEvery)
 	}
 	if !proto.Equal(n, was) {
 		s.out.Puts = append(s.out.Puts, core.Put{Row: NoteRow(about), Value: n})
@@ -173,7 +173,7 @@ func (s *pushStep) holds(about string, kept *Kept, n *Note, t *Teaser) bool {
 	if v.why != n.Why {
 		s.log(about, t.Offset, v.what, v.why)
 	}
-	n.Why, s.next = v.why, earlier(s.next, v.until)
+	n.Why, s.next = v.why, core.Earlier(s.next, v.until)
 	if v.what == pushed {
 		n.Shown, n.PushedAt = t.Offset, s.now
 		e := s.event(about, n, t.Offset)

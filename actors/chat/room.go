@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
+	"muster/actors/lobby"
 	"muster/clients/wire"
 )
 
@@ -20,6 +21,7 @@ type Room struct {
 	marks    *Marks             // nil: not read yet
 	marksDue int64              // when what has changed of them is stored and told, Unix ms; 0: nothing has
 	marksAt  int64              // when that was done last
+	lobby    *lobby.Lobby       // nil: it is none, or not read yet
 	idle
 }
 
@@ -70,6 +72,7 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 	default:
 		out.Reply = s.command()
 	}
+	s.logSeats()
 	s.setAlarm()
 	return out
 }
@@ -133,7 +136,8 @@ type step struct {
 	rows core.Rows
 	out  *Output
 
-	named []uint64 // for the next entry
+	named     []uint64    // for the next entry
+	lobbyStep *lobby.Step // see seats
 }
 
 func (s *step) put(at core.Row, v proto.Message) {

@@ -26,7 +26,7 @@ func (s *step) plan(at int64) *Round {
 		s.head.NextRound = &Round{}
 	}
 	r := s.head.NextRound
-	r.At = earlier(r.At, max(at, s.head.RoundAt+roundEvery))
+	r.At = core.Earlier(r.At, max(at, s.head.RoundAt+roundEvery))
 	return r
 }
 

@@ -60,6 +60,9 @@ func (s *step) set(m *wire.RoomSet) Reply {
 		r.Code, r.Message = core.Conflict, "the room was changed meanwhile"
 		return r
 	}
+	if refused := s.allowsLobby(m.Settings.GetLobby()); refused.Code != core.OK {
+		return refused
+	}
 	told := &wire.RoomChange{}
 	if m.Document != nil {
 		all := &wire.RoomDocument{}

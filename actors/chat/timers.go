@@ -3,6 +3,8 @@ package chat
 import (
 	"cmp"
 	"time"
+
+	"muster/actors/core"
 )
 
 // due does all that has waited for this time.
@@ -24,27 +26,25 @@ func (s *step) due() {
 	s.tellReactions(nil)
 	s.endSilent()
 	s.goRound()
+	if l := s.seats(); l != nil {
+		l.Due()
+	}
 }
 
 // wakeAt has the log trimmed, and members told, at a time that is yet to come; 0: there is nothing to wait for.
 func (s *step) wakeAt(at int64) { s.head.Due = at }
 
-// earlier is the earlier of two times; 0 is never.
-func earlier(a, b int64) int64 {
-	if a == 0 || b != 0 && b < a {
-		return b
-	}
-	return a
-}
-
 // setAlarm has the shard wake the room for the earliest of its stored times, on whichever node.
 func (s *step) setAlarm() {
-	next := earlier(s.head.Due, s.roundDue())
+	next := core.Earlier(s.head.Due, s.roundDue())
 	if len(s.head.Reacted) > 0 {
-		next = earlier(next, s.head.ReactedAt+tellEvery)
+		next = core.Earlier(next, s.head.ReactedAt+tellEvery)
 	}
 	for _, g := range s.head.Growing {
-		next = earlier(next, g.Ends)
+		next = core.Earlier(next, g.Ends)
+	}
+	if l := s.seats(); l != nil {
+		next = core.Earlier(next, l.Deadline())
 	}
 	if next != 0 {
 		next = max(next, s.now+1)
@@ -61,9 +61,9 @@ func (s *step) setAlarm() {
 
 // Deadline implements Actor. What people wait for is on time; the alarm alone may be two seconds late.
 func (r *Room) Deadline() (time.Time, bool) {
-	at := earlier(cmp.Or(r.roundDue(), r.last.Add(stay).UnixMilli()+1), r.marksDue)
+	at := core.Earlier(cmp.Or(r.roundDue(), r.last.Add(stay).UnixMilli()+1), r.marksDue)
 	if len(r.head.Reacted) > 0 {
-		at = earlier(at, r.head.ReactedAt+tellEvery)
+		at = core.Earlier(at, r.head.ReactedAt+tellEvery)
 	}
 	return time.UnixMilli(at), true
 }

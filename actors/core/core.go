@@ -135,4 +135,18 @@ const (
 	Conflict   Code = 17 // somebody has changed it meanwhile
 	Slow       Code = 18 // too soon after the last one
 	Ended      Code = 19 // it was there, and is not any more
+	Full       Code = 20 // the codes of lobbies, as clients have them
+	Locked     Code = 21
+	Banned     Code = 22
+	NotMember  Code = 23
+	Elsewhere  Code = 24
+	WrongBuild Code = 25
 )
+
+// Earlier is the earlier of two times; 0 is never.
+func Earlier(a, b int64) int64 {
+	if a == 0 || b != 0 && b < a {
+		return b
+	}
+	return a
+}

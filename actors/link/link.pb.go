@@ -47,6 +47,12 @@ const (
 	Code_CONFLICT        Code = 17 // somebody has changed it meanwhile
 	Code_SLOW            Code = 18 // too soon after the last one
 	Code_ENDED           Code = 19 // it was there, and is not any more
+	Code_FULL            Code = 20 // the codes of lobbies, as clients have them
+	Code_LOCKED          Code = 21
+	Code_BANNED          Code = 22
+	Code_NOT_MEMBER      Code = 23
+	Code_ELSEWHERE       Code = 24
+	Code_WRONG_BUILD     Code = 25
 )
 
 // Enum value maps for Code.
@@ -72,6 +78,12 @@ var (
 		17: "CONFLICT",
 		18: "SLOW",
 		19: "ENDED",
+		20: "FULL",
+		21: "LOCKED",
+		22: "BANNED",
+		23: "NOT_MEMBER",
+		24: "ELSEWHERE",
+		25: "WRONG_BUILD",
 	}
 	Code_value = map[string]int32{
 		"OK":              0,
@@ -94,6 +106,12 @@ var (
 		"CONFLICT":        17,
 		"SLOW":            18,
 		"ENDED":           19,
+		"FULL":            20,
+		"LOCKED":          21,
+		"BANNED":          22,
+		"NOT_MEMBER":      23,
+		"ELSEWHERE":       24,
+		"WRONG_BUILD":     25,
 	}
 )
 
@@ -8535,7 +8553,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xa5\x02\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xf7\x02\n" +
 	"\x04Code\x12\x06\n" +
 	"\x02OK\x10\x00\x12\x0f\n" +
 	"\vBAD_REQUEST\x10\x01\x12\t\n" +
@@ -8560,7 +8578,16 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x0fUNKNOWN_OUTCOME\x10\x10\x12\f\n" +
 	"\bCONFLICT\x10\x11\x12\b\n" +
 	"\x04SLOW\x10\x12\x12\t\n" +
-	"\x05ENDED\x10\x13*\x92\x01\n" +
+	"\x05ENDED\x10\x13\x12\b\n" +
+	"\x04FULL\x10\x14\x12\n" +
+	"\n" +
+	"\x06LOCKED\x10\x15\x12\n" +
+	"\n" +
+	"\x06BANNED\x10\x16\x12\x0e\n" +
+	"\n" +
+	"NOT_MEMBER\x10\x17\x12\r\n" +
+	"\tELSEWHERE\x10\x18\x12\x0f\n" +
+	"\vWRONG_BUILD\x10\x19*\x92\x01\n" +
 	"\x05Cause\x12\x15\n" +
 	"\x11CAUSE_UNSPECIFIED\x10\x00\x12\a\n" +
 	"\x03BYE\x10\x01\x12\b\n" +

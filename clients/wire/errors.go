@@ -32,6 +32,12 @@ const (
 	CodeOutboxFull            Code = 127
 	CodeBusy                  Code = 128
 	CodeBlocked               Code = 129
+	CodeFull                  Code = 130
+	CodeLocked                Code = 131
+	CodeBanned                Code = 132
+	CodeNotMember             Code = 133
+	CodeElsewhere             Code = 134
+	CodeWrongBuild            Code = 135
 )
 
 // CodeInfo is one row of the table of errors.
@@ -68,6 +74,12 @@ var codes = []CodeInfo{
 	{CodeOutboxFull, "OUTBOX_FULL", true, 507, "the receiver's outbox is full", "nothing was stored; try again later with the same id"},
 	{CodeBusy, "BUSY", true, 503, "the server has more work than it can take", "try again after retry_after_ms"},
 	{CodeBlocked, "BLOCKED", false, 403, "one of the two users has blocked the other", "do not ask again"},
+	{CodeFull, "FULL", false, 409, "the lobby has no such seat free", "take another lobby, or wait in line"},
+	{CodeLocked, "LOCKED", false, 423, "the lobby takes nobody now", "take another lobby"},
+	{CodeBanned, "BANNED", false, 403, "the user is banned from the lobby", "do not ask again"},
+	{CodeNotMember, "NOT_MEMBER", false, 403, "the user has no seat in the lobby", "join it first"},
+	{CodeElsewhere, "ELSEWHERE", false, 409, "the user has a seat in another lobby", "quit that, or join with switch"},
+	{CodeWrongBuild, "WRONG_BUILD", false, 409, "the lobby is for another build of the game", "update the game"},
 }
 
 // Codes is the table of errors, by number. The caller must not change it.

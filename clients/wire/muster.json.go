@@ -1886,6 +1886,7 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"ver":`, x.Ver)
 	b = putBool(b, start, `"asking":`, x.Asking)
 	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
+	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	return append(b, '}')
 }
 
@@ -1923,6 +1924,11 @@ func (x *RoomState) decodeJSON(d *jx.Decoder) error {
 			f.boolean(10, "asking", &x.Asking)
 		case "muted_until":
 			number(&f, 11, "muted_until", &x.MutedUntil)
+		case "lobby":
+			if v := new(Lobby); f.once(12, "lobby") {
+				x.Lobby = v
+				f.end("lobby", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -2021,6 +2027,7 @@ func (x *RoomSettings) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"enter":`, x.Enter)
 	b = putString(b, start, `"history":`, x.History)
 	b = putOptional(b, start, `"max_members":`, x.MaxMembers)
+	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	return append(b, '}')
 }
 
@@ -2046,6 +2053,95 @@ func (x *RoomSettings) decodeJSON(d *jx.Decoder) error {
 			f.str(7, "history", &x.History)
 		case "max_members":
 			optional(&f, 8, "max_members", &x.MaxMembers)
+		case "lobby":
+			if v := new(LobbySettings); f.once(9, "lobby") {
+				x.Lobby = v
+				f.end("lobby", v.decodeJSON(d))
+			}
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbySettings) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putOptional(b, start, `"capacity":`, x.Capacity)
+	return append(b, '}')
+}
+
+func (x *LobbySettings) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "capacity":
+			optional(&f, 0, "capacity", &x.Capacity)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Lobby) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"seats":`, x.Seats)
+	b = putNumber(b, start, `"capacity":`, x.Capacity)
+	return append(b, '}')
+}
+
+func (x *Lobby) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "seats":
+			messages(&f, 0, "seats", &x.Seats)
+		case "capacity":
+			number(&f, 1, "capacity", &x.Capacity)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Seat) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"number":`, x.Number)
+	b = putString(b, start, `"state":`, x.State)
+	b = putNumber(b, start, `"until":`, x.Until)
+	return append(b, '}')
+}
+
+func (x *Seat) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "user":
+			f.str(0, "user", &x.User)
+		case "number":
+			number(&f, 1, "number", &x.Number)
+		case "state":
+			f.str(2, "state", &x.State)
+		case "until":
+			number(&f, 3, "until", &x.Until)
 		default:
 			f.skip()
 		}
@@ -3361,6 +3457,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"reacted":`, x.Reacted)
 	b = putString(b, start, `"text":`, x.Text)
 	b = putBool(b, start, `"open":`, x.Open)
+	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	return append(b, '}')
 }
 
@@ -3417,6 +3514,11 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 			f.str(21, "text", &x.Text)
 		case "open":
 			f.boolean(22, "open", &x.Open)
+		case "lobby":
+			if v := new(Lobby); f.once(23, "lobby") {
+				x.Lobby = v
+				f.end("lobby", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -3467,6 +3569,8 @@ func (x *MemberChange) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"user":`, x.User)
 	b = putString(b, start, `"role":`, x.Role)
 	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
+	b = putMessage(b, start, `"seat":`, x.Seat)
+	b = putString(b, start, `"reason":`, x.Reason)
 	return append(b, '}')
 }
 
@@ -3480,6 +3584,13 @@ func (x *MemberChange) decodeJSON(d *jx.Decoder) error {
 			f.str(1, "role", &x.Role)
 		case "muted_until":
 			number(&f, 2, "muted_until", &x.MutedUntil)
+		case "seat":
+			if v := new(Seat); f.once(3, "seat") {
+				x.Seat = v
+				f.end("seat", v.decodeJSON(d))
+			}
+		case "reason":
+			f.str(4, "reason", &x.Reason)
 		default:
 			f.skip()
 		}

@@ -4066,7 +4066,9 @@ type RoomState struct {
 	// This user has asked to join, and no moderator has decided yet.
 	Asking bool `protobuf:"varint,11,opt,name=asking,proto3" json:"asking,omitempty"`
 	// Until when this user may not write.
-	MutedUntil    uint64 `protobuf:"varint,12,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	MutedUntil uint64 `protobuf:"varint,12,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	// Of a lobby, for its members and the application: how it stands at head.
+	Lobby         *Lobby `protobuf:"bytes,13,opt,name=lobby,proto3" json:"lobby,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4183,6 +4185,13 @@ func (x *RoomState) GetMutedUntil() uint64 {
 		return x.MutedUntil
 	}
 	return 0
+}
+
+func (x *RoomState) GetLobby() *Lobby {
+	if x != nil {
+		return x.Lobby
+	}
+	return nil
 }
 
 // RoomDocument is what an application keeps with a room: JSON objects.
@@ -4361,7 +4370,9 @@ type RoomSettings struct {
 	// What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later.
 	History string `protobuf:"bytes,6,opt,name=history,proto3" json:"history,omitempty"`
 	// How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-	MaxMembers    *uint32 `protobuf:"varint,7,opt,name=max_members,json=maxMembers,proto3,oneof" json:"max_members,omitempty"`
+	MaxMembers *uint32 `protobuf:"varint,7,opt,name=max_members,json=maxMembers,proto3,oneof" json:"max_members,omitempty"`
+	// Makes it a lobby, when it is made: a room whose members have seats.
+	Lobby         *LobbySettings `protobuf:"bytes,8,opt,name=lobby,proto3" json:"lobby,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4459,6 +4470,187 @@ func (x *RoomSettings) GetMaxMembers() uint32 {
 	return 0
 }
 
+func (x *RoomSettings) GetLobby() *LobbySettings {
+	if x != nil {
+		return x.Lobby
+	}
+	return nil
+}
+
+// LobbySettings are the rules of a lobby. What is absent stays as it is, or as it is by default.
+type LobbySettings struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken.
+	Capacity      *uint32 `protobuf:"varint,1,opt,name=capacity,proto3,oneof" json:"capacity,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbySettings) Reset() {
+	*x = LobbySettings{}
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbySettings) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbySettings) ProtoMessage() {}
+
+func (x *LobbySettings) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbySettings.ProtoReflect.Descriptor instead.
+func (*LobbySettings) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *LobbySettings) GetCapacity() uint32 {
+	if x != nil && x.Capacity != nil {
+		return *x.Capacity
+	}
+	return 0
+}
+
+// Lobby is how a lobby stands.
+type Lobby struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// All of them, by number. Absent in an entry of the log, whose members say which have changed.
+	Seats []*Seat `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
+	// How many seats it has.
+	Capacity      uint32 `protobuf:"varint,2,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Lobby) Reset() {
+	*x = Lobby{}
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Lobby) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Lobby) ProtoMessage() {}
+
+func (x *Lobby) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Lobby.ProtoReflect.Descriptor instead.
+func (*Lobby) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *Lobby) GetSeats() []*Seat {
+	if x != nil {
+		return x.Seats
+	}
+	return nil
+}
+
+func (x *Lobby) GetCapacity() uint32 {
+	if x != nil {
+		return x.Capacity
+	}
+	return 0
+}
+
+// Seat is a place in a lobby.
+type Seat struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whose it is; absent inside a change of members.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// Seats are numbered in the order in which they were given. No number is given twice.
+	Number uint64 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	// taken
+	State string `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	// When it is freed, unless something happens before; absent: never.
+	Until         uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Seat) Reset() {
+	*x = Seat{}
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Seat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Seat) ProtoMessage() {}
+
+func (x *Seat) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Seat.ProtoReflect.Descriptor instead.
+func (*Seat) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *Seat) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Seat) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Seat) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *Seat) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 // RoomJoin makes this user a member, if the room's settings let it.
 type RoomJoin struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4471,7 +4663,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4483,7 +4675,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4496,7 +4688,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -4526,7 +4718,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4538,7 +4730,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4551,7 +4743,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -4585,7 +4777,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4597,7 +4789,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4610,7 +4802,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -4659,7 +4851,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4671,7 +4863,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4684,7 +4876,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -4738,7 +4930,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4750,7 +4942,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4763,7 +4955,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -4805,7 +4997,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4817,7 +5009,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4830,7 +5022,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -4858,7 +5050,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4870,7 +5062,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4883,7 +5075,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -4932,7 +5124,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4944,7 +5136,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4957,7 +5149,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -4992,7 +5184,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5004,7 +5196,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5017,7 +5209,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -5085,7 +5277,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5097,7 +5289,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5110,7 +5302,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Send) GetRoom() string {
@@ -5200,7 +5392,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5212,7 +5404,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5225,7 +5417,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -5276,7 +5468,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5288,7 +5480,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5301,7 +5493,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Edit) GetRoom() string {
@@ -5360,7 +5552,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5372,7 +5564,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5385,7 +5577,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Delete) GetRoom() string {
@@ -5429,7 +5621,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5441,7 +5633,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5454,7 +5646,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *React) GetRoom() string {
@@ -5513,7 +5705,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5525,7 +5717,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5538,7 +5730,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -5575,7 +5767,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5587,7 +5779,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5600,7 +5792,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Reaction) GetKey() string {
@@ -5638,7 +5830,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5650,7 +5842,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5663,7 +5855,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -5698,7 +5890,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5710,7 +5902,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5723,7 +5915,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -5754,7 +5946,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5766,7 +5958,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5779,7 +5971,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -5824,7 +6016,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5836,7 +6028,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5849,7 +6041,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Append) GetRoom() string {
@@ -5904,7 +6096,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5916,7 +6108,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5929,7 +6121,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -5954,7 +6146,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5966,7 +6158,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5979,7 +6171,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -6031,7 +6223,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6043,7 +6235,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6056,7 +6248,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -6111,7 +6303,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6123,7 +6315,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6136,7 +6328,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -6158,7 +6350,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6170,7 +6362,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6183,7 +6375,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -6219,7 +6411,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6231,7 +6423,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6244,7 +6436,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Cast) GetRoom() string {
@@ -6300,7 +6492,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6312,7 +6504,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6325,7 +6517,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -6383,7 +6575,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6395,7 +6587,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6408,7 +6600,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *History) GetRoom() string {
@@ -6465,7 +6657,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6477,7 +6669,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6490,7 +6682,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -6517,7 +6709,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6529,7 +6721,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6542,7 +6734,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -6564,7 +6756,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6576,7 +6768,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6589,7 +6781,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -6620,7 +6812,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6632,7 +6824,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6645,7 +6837,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Read) GetRoom() string {
@@ -6682,7 +6874,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6694,7 +6886,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6707,7 +6899,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -6735,7 +6927,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6747,7 +6939,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6760,7 +6952,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -6815,7 +7007,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6827,7 +7019,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6840,7 +7032,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -6956,7 +7148,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6968,7 +7160,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6981,7 +7173,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -7022,7 +7214,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7034,7 +7226,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7047,7 +7239,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -7113,7 +7305,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7125,7 +7317,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7138,7 +7330,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -7264,14 +7456,16 @@ type RoomMessage struct {
 	// What was added by append. When it ends an entry with edits has all of it.
 	Text string `protobuf:"bytes,22,opt,name=text,proto3" json:"text,omitempty"`
 	// It still grows.
-	Open          bool `protobuf:"varint,23,opt,name=open,proto3" json:"open,omitempty"`
+	Open bool `protobuf:"varint,23,opt,name=open,proto3" json:"open,omitempty"`
+	// Not a message: the lobby stands like this from now on.
+	Lobby         *Lobby `protobuf:"bytes,24,opt,name=lobby,proto3" json:"lobby,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7283,7 +7477,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7296,7 +7490,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -7460,6 +7654,13 @@ func (x *RoomMessage) GetOpen() bool {
 	return false
 }
 
+func (x *RoomMessage) GetLobby() *Lobby {
+	if x != nil {
+		return x.Lobby
+	}
+	return nil
+}
+
 // RoomChange is what has changed of a room, as given with room.set.
 type RoomChange struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7471,7 +7672,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7483,7 +7684,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7496,7 +7697,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -7520,14 +7721,18 @@ type MemberChange struct {
 	// member, moderator or owner; absent: no member any more
 	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
 	// Until when it may not write.
-	MutedUntil    uint64 `protobuf:"varint,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	MutedUntil uint64 `protobuf:"varint,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	// In a lobby: all of its seat from now on; absent: it has none.
+	Seat *Seat `protobuf:"bytes,4,opt,name=seat,proto3" json:"seat,omitempty"`
+	// Why it has no seat any more: left, kicked, banned or timeout.
+	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7539,7 +7744,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7552,7 +7757,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -7576,6 +7781,20 @@ func (x *MemberChange) GetMutedUntil() uint64 {
 	return 0
 }
 
+func (x *MemberChange) GetSeat() *Seat {
+	if x != nil {
+		return x.Seat
+	}
+	return nil
+}
+
+func (x *MemberChange) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
 // Contact changes the relation to one user, as XMPP's roster does: a contact is someone who may see what is for contacts.
 type Contact struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7591,7 +7810,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7603,7 +7822,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7616,7 +7835,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Contact) GetUser() string {
@@ -7643,7 +7862,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7655,7 +7874,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7668,7 +7887,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -7691,7 +7910,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7703,7 +7922,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7716,7 +7935,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -7744,7 +7963,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7756,7 +7975,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7769,7 +7988,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -7806,7 +8025,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7818,7 +8037,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7831,7 +8050,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -7889,7 +8108,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7901,7 +8120,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7914,7 +8133,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Block) GetAdd() []string {
@@ -7956,7 +8175,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7968,7 +8187,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7981,7 +8200,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Publish) GetUser() string {
@@ -8045,7 +8264,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8057,7 +8276,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8070,7 +8289,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -8102,7 +8321,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8114,7 +8333,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8127,7 +8346,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -8162,7 +8381,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8174,7 +8393,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8187,7 +8406,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -8222,7 +8441,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8234,7 +8453,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8247,7 +8466,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -8294,7 +8513,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8306,7 +8525,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8319,7 +8538,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Device) GetProvider() string {
@@ -8352,7 +8571,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8364,7 +8583,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8377,7 +8596,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 type WebpushKeyReply struct {
@@ -8390,7 +8609,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8402,7 +8621,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8415,7 +8634,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -8445,7 +8664,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8457,7 +8676,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8470,7 +8689,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -8523,7 +8742,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8535,7 +8754,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8548,7 +8767,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -8598,7 +8817,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8610,7 +8829,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8623,7 +8842,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -8704,7 +8923,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8716,7 +8935,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8729,7 +8948,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Occupant) GetUser() string {
@@ -8771,7 +8990,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8783,7 +9002,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8796,7 +9015,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -8846,7 +9065,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8858,7 +9077,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8871,7 +9090,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Presence) GetUser() string {
@@ -8982,7 +9201,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8994,7 +9213,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9007,7 +9226,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -9057,7 +9276,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9069,7 +9288,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9082,7 +9301,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -9146,7 +9365,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9158,7 +9377,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9171,7 +9390,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -9241,7 +9460,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9253,7 +9472,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9266,7 +9485,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -9296,7 +9515,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9308,7 +9527,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9321,7 +9540,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -9360,7 +9579,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9372,7 +9591,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9385,7 +9604,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -9426,7 +9645,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9438,7 +9657,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9451,7 +9670,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -9495,7 +9714,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9507,7 +9726,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9520,7 +9739,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -9952,7 +10171,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bsettings\x18\x04 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x12\x12\n" +
 	"\x04room\x18\x05 \x01(\tR\x04room\"\x1d\n" +
 	"\aRoomGet\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"\xd8\x02\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"\x80\x03\n" +
 	"\tRoomState\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -9967,7 +10186,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	" \x01(\x04R\x03ver\x12\x16\n" +
 	"\x06asking\x18\v \x01(\bR\x06asking\x12\x1f\n" +
 	"\vmuted_until\x18\f \x01(\x04R\n" +
-	"mutedUntil\"\x86\x01\n" +
+	"mutedUntil\x12&\n" +
+	"\x05lobby\x18\r \x01(\v2\x10.muster.v1.LobbyR\x05lobby\"\x86\x01\n" +
 	"\fRoomDocument\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
@@ -9978,7 +10198,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bsettings\x18\x02 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
 	"\bdocument\x18\x03 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x15\n" +
 	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\x12\x1b\n" +
-	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\xcb\x02\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\xfb\x02\n" +
 	"\fRoomSettings\x12\x12\n" +
 	"\x04send\x18\x01 \x01(\tR\x04send\x12\x1b\n" +
 	"\x06closed\x18\x02 \x01(\bH\x00R\x06closed\x88\x01\x01\x12\x1c\n" +
@@ -9991,14 +10211,26 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05enter\x18\x05 \x01(\tR\x05enter\x12\x18\n" +
 	"\ahistory\x18\x06 \x01(\tR\ahistory\x12$\n" +
 	"\vmax_members\x18\a \x01(\rH\x04R\n" +
-	"maxMembers\x88\x01\x01B\t\n" +
+	"maxMembers\x88\x01\x01\x12.\n" +
+	"\x05lobby\x18\b \x01(\v2\x18.muster.v1.LobbySettingsR\x05lobbyB\t\n" +
 	"\a_closedB\n" +
 	"\n" +
 	"\b_slow_msB\n" +
 	"\n" +
 	"\b_keep_msB\r\n" +
 	"\v_keep_bytesB\x0e\n" +
-	"\f_max_members\";\n" +
+	"\f_max_members\"=\n" +
+	"\rLobbySettings\x12\x1f\n" +
+	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01B\v\n" +
+	"\t_capacity\"J\n" +
+	"\x05Lobby\x12%\n" +
+	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12\x1a\n" +
+	"\bcapacity\x18\x02 \x01(\rR\bcapacity\"^\n" +
+	"\x04Seat\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
+	"\x05state\x18\x03 \x01(\tR\x05state\x12\x14\n" +
+	"\x05until\x18\x04 \x01(\x04R\x05until\";\n" +
 	"\bRoomJoin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\";\n" +
@@ -10204,7 +10436,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
-	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xa0\x05\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xc8\x05\n" +
 	"\vRoomMessage\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
@@ -10229,16 +10461,19 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\treactions\x18\x14 \x03(\v2\x13.muster.v1.ReactionR\treactions\x12,\n" +
 	"\areacted\x18\x15 \x03(\v2\x12.muster.v1.ReactedR\areacted\x12\x12\n" +
 	"\x04text\x18\x16 \x01(\tR\x04text\x12\x12\n" +
-	"\x04open\x18\x17 \x01(\bR\x04open\"v\n" +
+	"\x04open\x18\x17 \x01(\bR\x04open\x12&\n" +
+	"\x05lobby\x18\x18 \x01(\v2\x10.muster.v1.LobbyR\x05lobby\"v\n" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
-	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"W\n" +
+	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\x94\x01\n" +
 	"\fMemberChange\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1f\n" +
 	"\vmuted_until\x18\x03 \x01(\x04R\n" +
-	"mutedUntil\"5\n" +
+	"mutedUntil\x12#\n" +
+	"\x04seat\x18\x04 \x01(\v2\x0f.muster.v1.SeatR\x04seat\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\"5\n" +
 	"\aContact\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06action\x18\x02 \x01(\tR\x06action\"?\n" +
@@ -10443,7 +10678,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 105)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 108)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -10485,76 +10720,79 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*RoomDocument)(nil),              // 37: muster.v1.RoomDocument
 	(*RoomSet)(nil),                   // 38: muster.v1.RoomSet
 	(*RoomSettings)(nil),              // 39: muster.v1.RoomSettings
-	(*RoomJoin)(nil),                  // 40: muster.v1.RoomJoin
-	(*RoomQuit)(nil),                  // 41: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 42: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 43: muster.v1.RoomRemove
-	(*RoomMute)(nil),                  // 44: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 45: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 46: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 47: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 48: muster.v1.RoomMember
-	(*Send)(nil),                      // 49: muster.v1.Send
-	(*SendReply)(nil),                 // 50: muster.v1.SendReply
-	(*Edit)(nil),                      // 51: muster.v1.Edit
-	(*Delete)(nil),                    // 52: muster.v1.Delete
-	(*React)(nil),                     // 53: muster.v1.React
-	(*Reacted)(nil),                   // 54: muster.v1.Reacted
-	(*Reaction)(nil),                  // 55: muster.v1.Reaction
-	(*Receipts)(nil),                  // 56: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 57: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 58: muster.v1.Ticks
-	(*Append)(nil),                    // 59: muster.v1.Append
-	(*AppendReply)(nil),               // 60: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 61: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 62: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 63: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 64: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 65: muster.v1.Cast
-	(*CastPush)(nil),                  // 66: muster.v1.CastPush
-	(*History)(nil),                   // 67: muster.v1.History
-	(*Histories)(nil),                 // 68: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 69: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 70: muster.v1.RoomOffset
-	(*Read)(nil),                      // 71: muster.v1.Read
-	(*Conversations)(nil),             // 72: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 73: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 74: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 75: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 76: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 77: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 78: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 79: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 80: muster.v1.MemberChange
-	(*Contact)(nil),                   // 81: muster.v1.Contact
-	(*ContactReply)(nil),              // 82: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 83: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 84: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 85: muster.v1.ContactRow
-	(*Block)(nil),                     // 86: muster.v1.Block
-	(*Publish)(nil),                   // 87: muster.v1.Publish
-	(*PublishReply)(nil),              // 88: muster.v1.PublishReply
-	(*Ack)(nil),                       // 89: muster.v1.Ack
-	(*RoomAck)(nil),                   // 90: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 91: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 92: muster.v1.Device
-	(*WebpushKey)(nil),                // 93: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 94: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 95: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 96: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 97: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 98: muster.v1.Occupant
-	(*DeviceState)(nil),               // 99: muster.v1.DeviceState
-	(*Presence)(nil),                  // 100: muster.v1.Presence
-	(*Self)(nil),                      // 101: muster.v1.Self
-	(*TypingPush)(nil),                // 102: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 103: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 104: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 105: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 106: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 107: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 108: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 109: google.protobuf.FieldOptions
+	(*LobbySettings)(nil),             // 40: muster.v1.LobbySettings
+	(*Lobby)(nil),                     // 41: muster.v1.Lobby
+	(*Seat)(nil),                      // 42: muster.v1.Seat
+	(*RoomJoin)(nil),                  // 43: muster.v1.RoomJoin
+	(*RoomQuit)(nil),                  // 44: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 45: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 46: muster.v1.RoomRemove
+	(*RoomMute)(nil),                  // 47: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 48: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 49: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 50: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 51: muster.v1.RoomMember
+	(*Send)(nil),                      // 52: muster.v1.Send
+	(*SendReply)(nil),                 // 53: muster.v1.SendReply
+	(*Edit)(nil),                      // 54: muster.v1.Edit
+	(*Delete)(nil),                    // 55: muster.v1.Delete
+	(*React)(nil),                     // 56: muster.v1.React
+	(*Reacted)(nil),                   // 57: muster.v1.Reacted
+	(*Reaction)(nil),                  // 58: muster.v1.Reaction
+	(*Receipts)(nil),                  // 59: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 60: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 61: muster.v1.Ticks
+	(*Append)(nil),                    // 62: muster.v1.Append
+	(*AppendReply)(nil),               // 63: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 64: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 65: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 66: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 67: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 68: muster.v1.Cast
+	(*CastPush)(nil),                  // 69: muster.v1.CastPush
+	(*History)(nil),                   // 70: muster.v1.History
+	(*Histories)(nil),                 // 71: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 72: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 73: muster.v1.RoomOffset
+	(*Read)(nil),                      // 74: muster.v1.Read
+	(*Conversations)(nil),             // 75: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 76: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 77: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 78: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 79: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 80: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 81: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 82: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 83: muster.v1.MemberChange
+	(*Contact)(nil),                   // 84: muster.v1.Contact
+	(*ContactReply)(nil),              // 85: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 86: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 87: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 88: muster.v1.ContactRow
+	(*Block)(nil),                     // 89: muster.v1.Block
+	(*Publish)(nil),                   // 90: muster.v1.Publish
+	(*PublishReply)(nil),              // 91: muster.v1.PublishReply
+	(*Ack)(nil),                       // 92: muster.v1.Ack
+	(*RoomAck)(nil),                   // 93: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 94: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 95: muster.v1.Device
+	(*WebpushKey)(nil),                // 96: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 97: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 98: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 99: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 100: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 101: muster.v1.Occupant
+	(*DeviceState)(nil),               // 102: muster.v1.DeviceState
+	(*Presence)(nil),                  // 103: muster.v1.Presence
+	(*Self)(nil),                      // 104: muster.v1.Self
+	(*TypingPush)(nil),                // 105: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 106: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 107: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 108: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 109: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 110: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 111: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 112: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -10573,37 +10811,37 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	29,  // 13: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	31,  // 14: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	32,  // 15: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	81,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	83,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	86,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
-	87,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	89,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	91,  // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	92,  // 22: muster.v1.Command.device:type_name -> muster.v1.Device
+	84,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	86,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	89,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
+	90,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	92,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	94,  // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	95,  // 22: muster.v1.Command.device:type_name -> muster.v1.Device
 	34,  // 23: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	35,  // 24: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	49,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
-	67,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
-	40,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	41,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	42,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	43,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	46,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	71,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
-	72,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	76,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	52,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
+	70,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
+	43,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	44,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	45,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	46,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	49,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	74,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
+	75,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	79,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	38,  // 35: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	45,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	51,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	52,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	65,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	68,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	53,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
-	56,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	59,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
-	62,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	44,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	93,  // 46: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	48,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	54,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	55,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	68,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	71,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	56,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
+	59,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	62,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
+	65,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	47,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	96,  // 46: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
 	7,   // 47: muster.v1.Reply.error:type_name -> muster.v1.Error
 	10,  // 48: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
 	12,  // 49: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
@@ -10621,48 +10859,48 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	30,  // 61: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
 	6,   // 62: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
 	33,  // 63: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	82,  // 64: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	84,  // 65: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	85,  // 64: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	87,  // 65: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
 	6,   // 66: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	88,  // 67: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	91,  // 67: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
 	6,   // 68: muster.v1.Reply.ack:type_name -> muster.v1.Empty
 	6,   // 69: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
 	6,   // 70: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	108, // 71: muster.v1.Reply.push:type_name -> muster.v1.Push
+	111, // 71: muster.v1.Reply.push:type_name -> muster.v1.Push
 	36,  // 72: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
 	36,  // 73: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	50,  // 74: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	77,  // 75: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	53,  // 74: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	80,  // 75: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
 	36,  // 76: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
 	6,   // 77: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
 	36,  // 78: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
 	36,  // 79: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	47,  // 80: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	74,  // 81: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	73,  // 82: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	50,  // 80: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	77,  // 81: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	76,  // 82: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
 	6,   // 83: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
 	36,  // 84: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
 	6,   // 85: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	50,  // 86: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	50,  // 87: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	53,  // 86: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	53,  // 87: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
 	6,   // 88: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	69,  // 89: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	54,  // 90: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	57,  // 91: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	60,  // 92: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	63,  // 93: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	72,  // 89: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	57,  // 90: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	60,  // 91: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	63,  // 92: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	66,  // 93: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
 	6,   // 94: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	94,  // 95: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	97,  // 95: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
 	1,   // 96: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
 	29,  // 97: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
 	9,   // 98: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	100, // 99: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	103, // 99: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
 	30,  // 100: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	101, // 101: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	95,  // 102: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	73,  // 103: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	100, // 104: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	100, // 105: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	104, // 101: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	98,  // 102: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	76,  // 103: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	103, // 104: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	103, // 105: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
 	25,  // 106: muster.v1.Audience.state:type_name -> muster.v1.Rule
 	25,  // 107: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
 	25,  // 108: muster.v1.Audience.status:type_name -> muster.v1.Rule
@@ -10672,74 +10910,79 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	25,  // 112: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
 	27,  // 113: muster.v1.Audience.grant:type_name -> muster.v1.Grant
 	25,  // 114: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	98,  // 115: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	101, // 115: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
 	7,   // 116: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	98,  // 117: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	101, // 117: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
 	39,  // 118: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
 	39,  // 119: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
 	37,  // 120: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	39,  // 121: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 122: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	48,  // 123: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	55,  // 124: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	64,  // 125: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	49,  // 126: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	70,  // 127: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	77,  // 128: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	74,  // 129: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	78,  // 130: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	75,  // 131: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	58,  // 132: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	78,  // 133: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	7,   // 134: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	58,  // 135: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	80,  // 136: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	79,  // 137: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	55,  // 138: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	54,  // 139: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	39,  // 140: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 141: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	85,  // 142: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	85,  // 143: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	90,  // 144: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	97,  // 145: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	96,  // 146: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 147: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 148: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 149: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 150: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 151: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	99,  // 152: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 153: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	100, // 154: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 155: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 156: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	98,  // 157: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	98,  // 158: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	104, // 159: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 160: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	100, // 161: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	101, // 162: muster.v1.Push.self:type_name -> muster.v1.Self
-	102, // 163: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	103, // 164: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	105, // 165: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	106, // 166: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	107, // 167: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	95,  // 168: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	85,  // 169: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	78,  // 170: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	74,  // 171: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	66,  // 172: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	58,  // 173: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	54,  // 174: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	61,  // 175: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	109, // 176: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	109, // 177: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	178, // [178:178] is the sub-list for method output_type
-	178, // [178:178] is the sub-list for method input_type
-	178, // [178:178] is the sub-list for extension type_name
-	176, // [176:178] is the sub-list for extension extendee
-	0,   // [0:176] is the sub-list for field type_name
+	41,  // 121: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	39,  // 122: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 123: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	40,  // 124: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	42,  // 125: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	51,  // 126: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	58,  // 127: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	67,  // 128: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	52,  // 129: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	73,  // 130: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	80,  // 131: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	77,  // 132: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	81,  // 133: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	78,  // 134: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	61,  // 135: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	81,  // 136: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 137: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	61,  // 138: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	83,  // 139: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	82,  // 140: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	58,  // 141: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	57,  // 142: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	41,  // 143: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	39,  // 144: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 145: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	42,  // 146: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	88,  // 147: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	88,  // 148: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	93,  // 149: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	100, // 150: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	99,  // 151: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 152: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 153: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 154: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 155: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 156: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	102, // 157: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 158: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	103, // 159: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 160: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 161: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	101, // 162: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	101, // 163: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	107, // 164: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 165: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	103, // 166: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	104, // 167: muster.v1.Push.self:type_name -> muster.v1.Self
+	105, // 168: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	106, // 169: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	108, // 170: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	109, // 171: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	110, // 172: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	98,  // 173: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	88,  // 174: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	81,  // 175: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	77,  // 176: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	69,  // 177: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	61,  // 178: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	57,  // 179: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	64,  // 180: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	112, // 181: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	112, // 182: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	183, // [183:183] is the sub-list for method output_type
+	183, // [183:183] is the sub-list for method input_type
+	183, // [183:183] is the sub-list for extension type_name
+	181, // [181:183] is the sub-list for extension extendee
+	0,   // [0:181] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -10852,15 +11095,16 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[17].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[63].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[72].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[36].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[66].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[75].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   105,
+			NumMessages:   108,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

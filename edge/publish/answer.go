@@ -34,4 +34,10 @@ var refusals = map[link.Code]wire.Code{
 	link.Code_CONFLICT:        wire.CodeConflict,
 	link.Code_SLOW:            wire.CodeRateLimited,
 	link.Code_ENDED:           wire.CodeExpired,
+	link.Code_FULL:            wire.CodeFull,
+	link.Code_LOCKED:          wire.CodeLocked,
+	link.Code_BANNED:          wire.CodeBanned,
+	link.Code_NOT_MEMBER:      wire.CodeNotMember,
+	link.Code_ELSEWHERE:       wire.CodeElsewhere,
+	link.Code_WRONG_BUILD:     wire.CodeWrongBuild,
 }

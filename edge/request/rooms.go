@@ -81,7 +81,7 @@ func checkCreate(from Caller, m *wire.RoomCreate) *Fault {
 
 // Settings says what is wrong with those of a room; of is its id, or its kind.
 func Settings(of string, m *wire.RoomSettings) *Fault {
-	if wire.KindOf(of) == wire.DirectKind && m.GetJoin()+m.GetSend()+m.GetEnter() != "" {
+	if wire.KindOf(of) == wire.DirectKind && (m.GetJoin()+m.GetSend()+m.GetEnter() != "" || m.GetLobby() != nil) {
 		return Bad("a room for two is theirs alone")
 	}
 	if bad := cmp.Or(
@@ -104,7 +104,7 @@ func Settings(of string, m *wire.RoomSettings) *Fault {
 	if n := m.GetKeepBytes(); m != nil && m.KeepBytes != nil && (n < wire.MinKeepBytes || n > wire.MaxKeepBytes) {
 		return Bad("keep_bytes: want %d to %d", wire.MinKeepBytes, wire.MaxKeepBytes)
 	}
-	return nil
+	return lobbySettings(m.GetLobby()).In("lobby")
 }
 
 // oneOf says that a word is none of some. It may be absent.

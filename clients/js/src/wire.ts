@@ -465,6 +465,8 @@ export interface RoomState {
   asking?: boolean;
   /** Until when this user may not write. */
   muted_until?: number;
+  /** Of a lobby, for its members and the application: how it stands at head. */
+  lobby?: Lobby;
 }
 
 /** RoomDocument is what an application keeps with a room: JSON objects. */
@@ -512,6 +514,34 @@ export interface RoomSettings {
   history?: "all" | "since_join";
   /** How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that. */
   max_members?: number;
+  /** Makes it a lobby, when it is made: a room whose members have seats. */
+  lobby?: LobbySettings;
+}
+
+/** LobbySettings are the rules of a lobby. What is absent stays as it is, or as it is by default. */
+export interface LobbySettings {
+  /** How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken. */
+  capacity?: number;
+}
+
+/** Lobby is how a lobby stands. */
+export interface Lobby {
+  /** All of them, by number. Absent in an entry of the log, whose members say which have changed. */
+  seats?: Seat[];
+  /** How many seats it has. */
+  capacity: number;
+}
+
+/** Seat is a place in a lobby. */
+export interface Seat {
+  /** Whose it is; absent inside a change of members. */
+  user?: string;
+  /** Seats are numbered in the order in which they were given. No number is given twice. */
+  number: number;
+  /** taken */
+  state: string;
+  /** When it is freed, unless something happens before; absent: never. */
+  until?: number;
 }
 
 /** RoomJoin makes this user a member, if the room's settings let it. */
@@ -978,6 +1008,8 @@ export interface RoomMessage {
   text?: string;
   /** It still grows. */
   open?: boolean;
+  /** Not a message: the lobby stands like this from now on. */
+  lobby?: Lobby;
 }
 
 /** RoomChange is what has changed of a room, as given with room.set. */
@@ -993,6 +1025,10 @@ export interface MemberChange {
   role?: "member" | "moderator" | "owner";
   /** Until when it may not write. */
   muted_until?: number;
+  /** In a lobby: all of its seat from now on; absent: it has none. */
+  seat?: Seat;
+  /** Why it has no seat any more: left, kicked, banned or timeout. */
+  reason?: string;
 }
 
 /** Contact changes the relation to one user, as XMPP's roster does: a contact is someone who may see what is for contacts. */

@@ -2194,6 +2194,14 @@ paths:
                     keep_ms:
                       description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                       type: integer
+                    lobby:
+                      additionalProperties: false
+                      description: "Makes it a lobby, when it is made: a room whose members have seats."
+                      properties:
+                        capacity:
+                          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                          type: integer
+                      type: object
                     max_members:
                       description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                       type: integer
@@ -2246,6 +2254,39 @@ paths:
                   head:
                     description: The last offset of its log.
                     type: integer
+                  lobby:
+                    additionalProperties: true
+                    description: "Of a lobby, for its members and the application: how it stands at head."
+                    properties:
+                      capacity:
+                        description: How many seats it has.
+                        type: integer
+                      seats:
+                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                        items:
+                          additionalProperties: true
+                          description: Seat is a place in a lobby.
+                          properties:
+                            number:
+                              description: Seats are numbered in the order in which they were given. No number is given twice.
+                              type: integer
+                            state:
+                              description: taken
+                              type: string
+                            until:
+                              description: "When it is freed, unless something happens before; absent: never."
+                              type: integer
+                            user:
+                              description: Whose it is; absent inside a change of members.
+                              type: string
+                          required:
+                            - number
+                            - state
+                          type: object
+                        type: array
+                    required:
+                      - capacity
+                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -2295,6 +2336,14 @@ paths:
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                         type: integer
+                      lobby:
+                        additionalProperties: true
+                        description: "Makes it a lobby, when it is made: a room whose members have seats."
+                        properties:
+                          capacity:
+                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                        type: object
                       max_members:
                         description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
@@ -2522,6 +2571,39 @@ paths:
                   head:
                     description: The last offset of its log.
                     type: integer
+                  lobby:
+                    additionalProperties: true
+                    description: "Of a lobby, for its members and the application: how it stands at head."
+                    properties:
+                      capacity:
+                        description: How many seats it has.
+                        type: integer
+                      seats:
+                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                        items:
+                          additionalProperties: true
+                          description: Seat is a place in a lobby.
+                          properties:
+                            number:
+                              description: Seats are numbered in the order in which they were given. No number is given twice.
+                              type: integer
+                            state:
+                              description: taken
+                              type: string
+                            until:
+                              description: "When it is freed, unless something happens before; absent: never."
+                              type: integer
+                            user:
+                              description: Whose it is; absent inside a change of members.
+                              type: string
+                          required:
+                            - number
+                            - state
+                          type: object
+                        type: array
+                    required:
+                      - capacity
+                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -2571,6 +2653,14 @@ paths:
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                         type: integer
+                      lobby:
+                        additionalProperties: true
+                        description: "Makes it a lobby, when it is made: a room whose members have seats."
+                        properties:
+                          capacity:
+                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                        type: object
                       max_members:
                         description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
@@ -2700,6 +2790,14 @@ paths:
                     keep_ms:
                       description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                       type: integer
+                    lobby:
+                      additionalProperties: false
+                      description: "Makes it a lobby, when it is made: a room whose members have seats."
+                      properties:
+                        capacity:
+                          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                          type: integer
+                      type: object
                     max_members:
                       description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                       type: integer
@@ -2752,6 +2850,39 @@ paths:
                   head:
                     description: The last offset of its log.
                     type: integer
+                  lobby:
+                    additionalProperties: true
+                    description: "Of a lobby, for its members and the application: how it stands at head."
+                    properties:
+                      capacity:
+                        description: How many seats it has.
+                        type: integer
+                      seats:
+                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                        items:
+                          additionalProperties: true
+                          description: Seat is a place in a lobby.
+                          properties:
+                            number:
+                              description: Seats are numbered in the order in which they were given. No number is given twice.
+                              type: integer
+                            state:
+                              description: taken
+                              type: string
+                            until:
+                              description: "When it is freed, unless something happens before; absent: never."
+                              type: integer
+                            user:
+                              description: Whose it is; absent inside a change of members.
+                              type: string
+                          required:
+                            - number
+                            - state
+                          type: object
+                        type: array
+                    required:
+                      - capacity
+                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -2801,6 +2932,14 @@ paths:
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                         type: integer
+                      lobby:
+                        additionalProperties: true
+                        description: "Makes it a lobby, when it is made: a room whose members have seats."
+                        properties:
+                          capacity:
+                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                        type: object
                       max_members:
                         description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
@@ -2982,6 +3121,39 @@ paths:
                   head:
                     description: The last offset of its log.
                     type: integer
+                  lobby:
+                    additionalProperties: true
+                    description: "Of a lobby, for its members and the application: how it stands at head."
+                    properties:
+                      capacity:
+                        description: How many seats it has.
+                        type: integer
+                      seats:
+                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                        items:
+                          additionalProperties: true
+                          description: Seat is a place in a lobby.
+                          properties:
+                            number:
+                              description: Seats are numbered in the order in which they were given. No number is given twice.
+                              type: integer
+                            state:
+                              description: taken
+                              type: string
+                            until:
+                              description: "When it is freed, unless something happens before; absent: never."
+                              type: integer
+                            user:
+                              description: Whose it is; absent inside a change of members.
+                              type: string
+                          required:
+                            - number
+                            - state
+                          type: object
+                        type: array
+                    required:
+                      - capacity
+                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -3031,6 +3203,14 @@ paths:
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                         type: integer
+                      lobby:
+                        additionalProperties: true
+                        description: "Makes it a lobby, when it is made: a room whose members have seats."
+                        properties:
+                          capacity:
+                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                        type: object
                       max_members:
                         description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
@@ -3284,6 +3464,39 @@ paths:
                   head:
                     description: The last offset of its log.
                     type: integer
+                  lobby:
+                    additionalProperties: true
+                    description: "Of a lobby, for its members and the application: how it stands at head."
+                    properties:
+                      capacity:
+                        description: How many seats it has.
+                        type: integer
+                      seats:
+                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                        items:
+                          additionalProperties: true
+                          description: Seat is a place in a lobby.
+                          properties:
+                            number:
+                              description: Seats are numbered in the order in which they were given. No number is given twice.
+                              type: integer
+                            state:
+                              description: taken
+                              type: string
+                            until:
+                              description: "When it is freed, unless something happens before; absent: never."
+                              type: integer
+                            user:
+                              description: Whose it is; absent inside a change of members.
+                              type: string
+                          required:
+                            - number
+                            - state
+                          type: object
+                        type: array
+                    required:
+                      - capacity
+                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -3338,6 +3551,14 @@ paths:
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                         type: integer
+                      lobby:
+                        additionalProperties: true
+                        description: "Makes it a lobby, when it is made: a room whose members have seats."
+                        properties:
+                          capacity:
+                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                        type: object
                       max_members:
                         description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
@@ -3552,6 +3773,39 @@ paths:
                   head:
                     description: The last offset of its log.
                     type: integer
+                  lobby:
+                    additionalProperties: true
+                    description: "Of a lobby, for its members and the application: how it stands at head."
+                    properties:
+                      capacity:
+                        description: How many seats it has.
+                        type: integer
+                      seats:
+                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                        items:
+                          additionalProperties: true
+                          description: Seat is a place in a lobby.
+                          properties:
+                            number:
+                              description: Seats are numbered in the order in which they were given. No number is given twice.
+                              type: integer
+                            state:
+                              description: taken
+                              type: string
+                            until:
+                              description: "When it is freed, unless something happens before; absent: never."
+                              type: integer
+                            user:
+                              description: Whose it is; absent inside a change of members.
+                              type: string
+                          required:
+                            - number
+                            - state
+                          type: object
+                        type: array
+                    required:
+                      - capacity
+                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -3606,6 +3860,14 @@ paths:
                       keep_ms:
                         description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                         type: integer
+                      lobby:
+                        additionalProperties: true
+                        description: "Makes it a lobby, when it is made: a room whose members have seats."
+                        properties:
+                          capacity:
+                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                        type: object
                       max_members:
                         description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                         type: integer
@@ -3835,6 +4097,14 @@ paths:
                                 keep_ms:
                                   description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                                   type: integer
+                                lobby:
+                                  additionalProperties: true
+                                  description: "Makes it a lobby, when it is made: a room whose members have seats."
+                                  properties:
+                                    capacity:
+                                      description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                                      type: integer
+                                  type: object
                                 max_members:
                                   description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                                   type: integer
@@ -3871,6 +4141,39 @@ paths:
                         from:
                           description: "Who wrote it; absent: the application."
                           type: string
+                        lobby:
+                          additionalProperties: true
+                          description: "Not a message: the lobby stands like this from now on."
+                          properties:
+                            capacity:
+                              description: How many seats it has.
+                              type: integer
+                            seats:
+                              description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                              items:
+                                additionalProperties: true
+                                description: Seat is a place in a lobby.
+                                properties:
+                                  number:
+                                    description: Seats are numbered in the order in which they were given. No number is given twice.
+                                    type: integer
+                                  state:
+                                    description: taken
+                                    type: string
+                                  until:
+                                    description: "When it is freed, unless something happens before; absent: never."
+                                    type: integer
+                                  user:
+                                    description: Whose it is; absent inside a change of members.
+                                    type: string
+                                required:
+                                  - number
+                                  - state
+                                type: object
+                              type: array
+                          required:
+                            - capacity
+                          type: object
                         members:
                           description: "Not a message: what has happened to the members."
                           items:
@@ -3880,6 +4183,9 @@ paths:
                               muted_until:
                                 description: Until when it may not write.
                                 type: integer
+                              reason:
+                                description: "Why it has no seat any more: left, kicked, banned or timeout."
+                                type: string
                               role:
                                 description: "member, moderator or owner; absent: no member any more"
                                 enum:
@@ -3887,6 +4193,26 @@ paths:
                                   - moderator
                                   - owner
                                 type: string
+                              seat:
+                                additionalProperties: true
+                                description: "In a lobby: all of its seat from now on; absent: it has none."
+                                properties:
+                                  number:
+                                    description: Seats are numbered in the order in which they were given. No number is given twice.
+                                    type: integer
+                                  state:
+                                    description: taken
+                                    type: string
+                                  until:
+                                    description: "When it is freed, unless something happens before; absent: never."
+                                    type: integer
+                                  user:
+                                    description: Whose it is; absent inside a change of members.
+                                    type: string
+                                required:
+                                  - number
+                                  - state
+                                type: object
                               user:
                                 type: string
                             required:
@@ -4775,6 +5101,14 @@ paths:
                               keep_ms:
                                 description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                                 type: integer
+                              lobby:
+                                additionalProperties: true
+                                description: "Makes it a lobby, when it is made: a room whose members have seats."
+                                properties:
+                                  capacity:
+                                    description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                                    type: integer
+                                type: object
                               max_members:
                                 description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                                 type: integer
@@ -4811,6 +5145,39 @@ paths:
                       from:
                         description: "Who wrote it; absent: the application."
                         type: string
+                      lobby:
+                        additionalProperties: true
+                        description: "Not a message: the lobby stands like this from now on."
+                        properties:
+                          capacity:
+                            description: How many seats it has.
+                            type: integer
+                          seats:
+                            description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                            items:
+                              additionalProperties: true
+                              description: Seat is a place in a lobby.
+                              properties:
+                                number:
+                                  description: Seats are numbered in the order in which they were given. No number is given twice.
+                                  type: integer
+                                state:
+                                  description: taken
+                                  type: string
+                                until:
+                                  description: "When it is freed, unless something happens before; absent: never."
+                                  type: integer
+                                user:
+                                  description: Whose it is; absent inside a change of members.
+                                  type: string
+                              required:
+                                - number
+                                - state
+                              type: object
+                            type: array
+                        required:
+                          - capacity
+                        type: object
                       members:
                         description: "Not a message: what has happened to the members."
                         items:
@@ -4820,6 +5187,9 @@ paths:
                             muted_until:
                               description: Until when it may not write.
                               type: integer
+                            reason:
+                              description: "Why it has no seat any more: left, kicked, banned or timeout."
+                              type: string
                             role:
                               description: "member, moderator or owner; absent: no member any more"
                               enum:
@@ -4827,6 +5197,26 @@ paths:
                                 - moderator
                                 - owner
                               type: string
+                            seat:
+                              additionalProperties: true
+                              description: "In a lobby: all of its seat from now on; absent: it has none."
+                              properties:
+                                number:
+                                  description: Seats are numbered in the order in which they were given. No number is given twice.
+                                  type: integer
+                                state:
+                                  description: taken
+                                  type: string
+                                until:
+                                  description: "When it is freed, unless something happens before; absent: never."
+                                  type: integer
+                                user:
+                                  description: Whose it is; absent inside a change of members.
+                                  type: string
+                              required:
+                                - number
+                                - state
+                              type: object
                             user:
                               type: string
                           required:
@@ -5697,6 +6087,14 @@ paths:
                                     keep_ms:
                                       description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
                                       type: integer
+                                    lobby:
+                                      additionalProperties: true
+                                      description: "Makes it a lobby, when it is made: a room whose members have seats."
+                                      properties:
+                                        capacity:
+                                          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                                          type: integer
+                                      type: object
                                     max_members:
                                       description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
                                       type: integer
@@ -5733,6 +6131,39 @@ paths:
                             from:
                               description: "Who wrote it; absent: the application."
                               type: string
+                            lobby:
+                              additionalProperties: true
+                              description: "Not a message: the lobby stands like this from now on."
+                              properties:
+                                capacity:
+                                  description: How many seats it has.
+                                  type: integer
+                                seats:
+                                  description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+                                  items:
+                                    additionalProperties: true
+                                    description: Seat is a place in a lobby.
+                                    properties:
+                                      number:
+                                        description: Seats are numbered in the order in which they were given. No number is given twice.
+                                        type: integer
+                                      state:
+                                        description: taken
+                                        type: string
+                                      until:
+                                        description: "When it is freed, unless something happens before; absent: never."
+                                        type: integer
+                                      user:
+                                        description: Whose it is; absent inside a change of members.
+                                        type: string
+                                    required:
+                                      - number
+                                      - state
+                                    type: object
+                                  type: array
+                              required:
+                                - capacity
+                              type: object
                             members:
                               description: "Not a message: what has happened to the members."
                               items:
@@ -5742,6 +6173,9 @@ paths:
                                   muted_until:
                                     description: Until when it may not write.
                                     type: integer
+                                  reason:
+                                    description: "Why it has no seat any more: left, kicked, banned or timeout."
+                                    type: string
                                   role:
                                     description: "member, moderator or owner; absent: no member any more"
                                     enum:
@@ -5749,6 +6183,26 @@ paths:
                                       - moderator
                                       - owner
                                     type: string
+                                  seat:
+                                    additionalProperties: true
+                                    description: "In a lobby: all of its seat from now on; absent: it has none."
+                                    properties:
+                                      number:
+                                        description: Seats are numbered in the order in which they were given. No number is given twice.
+                                        type: integer
+                                      state:
+                                        description: taken
+                                        type: string
+                                      until:
+                                        description: "When it is freed, unless something happens before; absent: never."
+                                        type: integer
+                                      user:
+                                        description: Whose it is; absent inside a change of members.
+                                        type: string
+                                    required:
+                                      - number
+                                      - state
+                                    type: object
                                   user:
                                     type: string
                                 required:

@@ -72,6 +72,8 @@ var always = map[string]string{
 	"RoomMessage":        "room offset at",
 	"RoomPush":           "room",
 	"RoomSet":            "room",
+	"Seat":               "number state",
+	"Lobby":              "capacity",
 	"RoomState":          "room",
 	"RoomWindow":         "room",
 	"RoomWindowReply":    "room",

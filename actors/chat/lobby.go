@@ -1,0 +1,94 @@
+package chat
+
+import (
+	"slices"
+
+	"muster/actors/core"
+	"muster/actors/lobby"
+	"muster/clients/wire"
+)
+
+// A lobby is a room with seats. Package lobby decides who has one, and the room's members and log follow from that.
+
+// seats is the room's lobby in this step; nil if it is none.
+func (s *step) seats() *lobby.Step {
+	if s.settings.Lobby == nil {
+		return nil
+	}
+	if s.lobby == nil {
+		s.lobby = lobby.Restore(s.rows)
+	}
+	if s.lobbyStep == nil {
+		s.lobbyStep = &lobby.Step{Lobby: s.lobby, Now: s.now, Settings: s.settings.Lobby}
+	}
+	return s.lobbyStep
+}
+
+func refusal(r lobby.Refusal) Reply { return Reply{Code: r.Code, Message: r.Message} }
+
+// admit makes room for some who are no members, or says why there is none.
+func (s *step) admit(users []string) Reply {
+	if over := s.fits(len(users)); over.Code != core.OK || s.seats() == nil {
+		return over
+	}
+	return refusal(s.seats().Take(users))
+}
+
+// unseat frees the seat of somebody who is no member any more.
+func (s *step) unseat(user string, banned bool) {
+	switch l := s.seats(); {
+	case l == nil:
+	case banned:
+		l.Free(user, lobby.Banned)
+	case user == s.in.User:
+		l.Free(user, lobby.Left)
+	default:
+		l.Free(user, lobby.Kicked)
+	}
+}
+
+// withSeats completes what has happened to members by what has happened to seats, and stores those.
+func (s *step) withSeats(changes []*wire.MemberChange) ([]*wire.MemberChange, *wire.Lobby) {
+	l := s.seats()
+	if l == nil {
+		return changes, nil
+	}
+	for _, user := range l.Changed() {
+		switch member := s.member(user).role() != NoRole; {
+		case !member && l.Member(user):
+			changes = append(changes, s.become([]string{user}, Ordinary, 0)...)
+		case member && !l.Member(user):
+			changes = append(changes, s.leave(user)...)
+		}
+	}
+	for _, user := range l.Changed() {
+		if !slices.ContainsFunc(changes, func(c *wire.MemberChange) bool { return c.User == user }) {
+			changes = append(changes, s.name(user, s.member(user)))
+			s.put(memberRow(user), s.member(user))
+		}
+	}
+	for _, c := range changes {
+		l.Describe(c)
+	}
+	puts, status := l.Flush()
+	s.out.Puts = append(s.out.Puts, puts...)
+	return changes, status
+}
+
+// logSeats adds what has changed of the lobby to the log, if something has.
+func (s *step) logSeats() {
+	if s.lobbyStep != nil && s.made() {
+		s.log(nil)
+	}
+}
+
+// allowsLobby says why the settings of a lobby cannot be changed so.
+func (s *step) allowsLobby(m *wire.LobbySettings) Reply {
+	switch {
+	case m == nil:
+		return Reply{}
+	case s.seats() == nil:
+		return refuse(core.BadRequest, "room.set.settings.lobby: a room is a lobby from its start, or never")
+	}
+	return refusal(s.seats().Allows(m))
+}

@@ -1,0 +1,11 @@
+// Package lobby is the pure core of a lobby: who has which seat, and what happens next. It has no I/O, clock,
+// goroutine, lock, log or randomness.
+//
+// A lobby is a room that lasts, and takes members, log and document from package chat. This package knows nothing of
+// them: a Step changes seats and notes which, and the room makes memberships and one entry of that.
+//
+// # Files
+//
+//	lobby.go, lobby.proto  a lobby, its steps, and what is stored
+//	seats.go               seats are taken and freed
+package lobby
