@@ -1050,6 +1050,8 @@ export interface RoomSet {
     if_ver?: number;
     /** If given, as for send: it is done once, however late a copy of it comes. */
     client_id?: string;
+    /** In a lobby: refused with CONFLICT unless this is the term of its owner. */
+    term?: number;
 }
 /** RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default. */
 export interface RoomSettings {
@@ -1078,6 +1080,32 @@ export interface RoomSettings {
 export interface LobbySettings {
     /** How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken. */
     capacity?: number;
+    /** How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000. */
+    grace_ms?: number;
+    /** The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000. */
+    game_grace_ms?: number;
+    /** How long such a member stays ready: 2,000 to 30,000; if absent 10,000. */
+    unready_ms?: number;
+    /** How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more. */
+    empty_ms?: number;
+    /** Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do). */
+    owner?: string;
+    /** How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000. */
+    owner_ms?: number;
+    /** Who starts the game: owner (if absent), or ready: it starts by itself when enough are. */
+    start?: string;
+    /** How many players have to be ready; absent or 0: all. Spectators never count. */
+    min_ready?: number;
+    /** How long the ready check lasts: 5,000 to 120,000; if absent 30,000. */
+    check_ms?: number;
+    /** How long the countdown lasts: 0 to 60,000; if absent 5,000. */
+    countdown_ms?: number;
+    /** Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does. */
+    server?: string;
+    /** How long a game server has to attach: 5,000 to 300,000; if absent 30,000. */
+    launch_ms?: number;
+    /** How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000. */
+    lease_ms?: number;
 }
 /** Lobby is how a lobby stands. */
 export interface Lobby {
@@ -1085,6 +1113,26 @@ export interface Lobby {
     seats?: Seat[];
     /** How many seats it has. */
     capacity: number;
+    /** open, ready (the ready check runs), countdown, allocating or in_game */
+    phase?: string;
+    /** When ready, countdown and allocating end. */
+    until?: number;
+    /** Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone. */
+    cause?: string;
+    /** With unready: the number of the seat by which there were too few. */
+    by?: number;
+    /** Counts its owners. */
+    term?: number;
+    /** Why the owner has changed last: created, left, disconnected or given. */
+    owner_cause?: string;
+    /** While allocating and in the game: names this game. The server of a hook is the user $server/ and this. */
+    launch?: string;
+    /** Where the game server is. */
+    address?: string;
+    /** What else it tells the players. */
+    data?: unknown;
+    /** How many more players may join the game. */
+    backfill?: number;
 }
 /** Seat is a place in a lobby. */
 export interface Seat {
@@ -1096,6 +1144,12 @@ export interface Seat {
     state: string;
     /** When it is freed, unless something happens before; absent: never. */
     until?: number;
+    /** Its user is ready to play. */
+    ready?: boolean;
+    /** Its user owns the lobby. */
+    owner?: boolean;
+    /** Its place among those whom the owner has named, from 1. */
+    successor?: number;
 }
 /** RoomJoin makes this user a member, if the room's settings let it. */
 export interface RoomJoin {
@@ -1130,6 +1184,73 @@ export interface RoomRemove {
     until?: number;
     /** If given, as for send: it is done once, however late a copy of it comes. */
     client_id?: string;
+    /** In a lobby: refused with CONFLICT unless this is the term of its owner. */
+    term?: number;
+}
+/** LobbyReady says whether this user is ready to play. */
+export interface LobbyReady {
+    room: string;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
+    ready?: boolean;
+}
+/** LobbyStart is the owner's: it is ready, and the countdown begins if enough are, else the ready check. */
+export interface LobbyStart {
+    room: string;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
+    /** If given: refused with CONFLICT unless this is the term of the owner. */
+    term?: number;
+    /** Back to open instead, from ready, countdown or allocating. */
+    cancel?: boolean;
+}
+/** LobbyOwner is the owner's: it says who owns the lobby from now on, or after it. */
+export interface LobbyOwner {
+    room: string;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
+    /** If given: refused with CONFLICT unless this is the term of the owner. */
+    term?: number;
+    /** A member who is the owner from now on; absent: successors are named instead. */
+    user?: string;
+    /** Up to 64 members, in their order, in the place of those who were named. */
+    successors?: string[];
+}
+/** LobbyServer is the game server's, or the owner's if no hook is asked. It renews the lease. With an address, or from an owner, it also attaches: the game begins. */
+export interface LobbyServer {
+    room: string;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
+    /** If given: refused with EXPIRED unless this is the launch of the lobby. */
+    launch?: string;
+    /** Where players connect; at most 512 bytes. */
+    address?: string;
+    /** A JSON object for the players, in the place of the one before; at most 4 KiB. */
+    data?: unknown;
+    /** So many players may join the game from now on. */
+    backfill?: number;
+    /** The game is over: the lobby is open again. */
+    end?: boolean;
+}
+/** LobbyToken asks for this member's join token, while the lobby is in the game. */
+export interface LobbyToken {
+    room: string;
+}
+/** JoinToken lets a member into a game server. */
+export interface JoinToken {
+    /** A JWT, signed with a key of /.well-known/jwks.json. It says what follows here, but for the address. */
+    token: string;
+    /** A minute from now. */
+    expires_at: number;
+    room: string;
+    launch: string;
+    user: string;
+    /** The number of its seat. */
+    seat: number;
+    /** The type of its seat. */
+    type?: string;
+    /** Where the game server is. */
+    address?: string;
 }
 /** RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it. */
 export interface RoomMute {

@@ -1981,6 +1981,7 @@ func (x *RoomSet) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"document":`, x.Document)
 	b = putNumber(b, start, `"if_ver":`, x.IfVer)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putNumber(b, start, `"term":`, x.Term)
 	return append(b, '}')
 }
 
@@ -2004,6 +2005,8 @@ func (x *RoomSet) decodeJSON(d *jx.Decoder) error {
 			number(&f, 3, "if_ver", &x.IfVer)
 		case "client_id":
 			f.str(4, "client_id", &x.ClientId)
+		case "term":
+			number(&f, 5, "term", &x.Term)
 		default:
 			f.skip()
 		}
@@ -2073,6 +2076,19 @@ func (x *LobbySettings) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putOptional(b, start, `"capacity":`, x.Capacity)
+	b = putOptional(b, start, `"grace_ms":`, x.GraceMs)
+	b = putOptional(b, start, `"game_grace_ms":`, x.GameGraceMs)
+	b = putOptional(b, start, `"unready_ms":`, x.UnreadyMs)
+	b = putOptional(b, start, `"empty_ms":`, x.EmptyMs)
+	b = putString(b, start, `"owner":`, x.Owner)
+	b = putOptional(b, start, `"owner_ms":`, x.OwnerMs)
+	b = putString(b, start, `"start":`, x.Start)
+	b = putOptional(b, start, `"min_ready":`, x.MinReady)
+	b = putOptional(b, start, `"check_ms":`, x.CheckMs)
+	b = putOptional(b, start, `"countdown_ms":`, x.CountdownMs)
+	b = putString(b, start, `"server":`, x.Server)
+	b = putOptional(b, start, `"launch_ms":`, x.LaunchMs)
+	b = putOptional(b, start, `"lease_ms":`, x.LeaseMs)
 	return append(b, '}')
 }
 
@@ -2082,6 +2098,32 @@ func (x *LobbySettings) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "capacity":
 			optional(&f, 0, "capacity", &x.Capacity)
+		case "grace_ms":
+			optional(&f, 1, "grace_ms", &x.GraceMs)
+		case "game_grace_ms":
+			optional(&f, 2, "game_grace_ms", &x.GameGraceMs)
+		case "unready_ms":
+			optional(&f, 3, "unready_ms", &x.UnreadyMs)
+		case "empty_ms":
+			optional(&f, 4, "empty_ms", &x.EmptyMs)
+		case "owner":
+			f.str(5, "owner", &x.Owner)
+		case "owner_ms":
+			optional(&f, 6, "owner_ms", &x.OwnerMs)
+		case "start":
+			f.str(7, "start", &x.Start)
+		case "min_ready":
+			optional(&f, 8, "min_ready", &x.MinReady)
+		case "check_ms":
+			optional(&f, 9, "check_ms", &x.CheckMs)
+		case "countdown_ms":
+			optional(&f, 10, "countdown_ms", &x.CountdownMs)
+		case "server":
+			f.str(11, "server", &x.Server)
+		case "launch_ms":
+			optional(&f, 12, "launch_ms", &x.LaunchMs)
+		case "lease_ms":
+			optional(&f, 13, "lease_ms", &x.LeaseMs)
 		default:
 			f.skip()
 		}
@@ -2098,6 +2140,16 @@ func (x *Lobby) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putMessages(b, start, `"seats":`, x.Seats)
 	b = putNumber(b, start, `"capacity":`, x.Capacity)
+	b = putString(b, start, `"phase":`, x.Phase)
+	b = putNumber(b, start, `"until":`, x.Until)
+	b = putString(b, start, `"cause":`, x.Cause)
+	b = putNumber(b, start, `"by":`, x.By)
+	b = putNumber(b, start, `"term":`, x.Term)
+	b = putString(b, start, `"owner_cause":`, x.OwnerCause)
+	b = putString(b, start, `"launch":`, x.Launch)
+	b = putString(b, start, `"address":`, x.Address)
+	b = putRaw(b, start, `"data":`, x.Data)
+	b = putNumber(b, start, `"backfill":`, x.Backfill)
 	return append(b, '}')
 }
 
@@ -2109,6 +2161,26 @@ func (x *Lobby) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 0, "seats", &x.Seats)
 		case "capacity":
 			number(&f, 1, "capacity", &x.Capacity)
+		case "phase":
+			f.str(2, "phase", &x.Phase)
+		case "until":
+			number(&f, 3, "until", &x.Until)
+		case "cause":
+			f.str(4, "cause", &x.Cause)
+		case "by":
+			number(&f, 5, "by", &x.By)
+		case "term":
+			number(&f, 6, "term", &x.Term)
+		case "owner_cause":
+			f.str(7, "owner_cause", &x.OwnerCause)
+		case "launch":
+			f.str(8, "launch", &x.Launch)
+		case "address":
+			f.str(9, "address", &x.Address)
+		case "data":
+			f.raw(10, "data", &x.Data)
+		case "backfill":
+			number(&f, 11, "backfill", &x.Backfill)
 		default:
 			f.skip()
 		}
@@ -2127,6 +2199,9 @@ func (x *Seat) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"number":`, x.Number)
 	b = putString(b, start, `"state":`, x.State)
 	b = putNumber(b, start, `"until":`, x.Until)
+	b = putBool(b, start, `"ready":`, x.Ready)
+	b = putBool(b, start, `"owner":`, x.Owner)
+	b = putNumber(b, start, `"successor":`, x.Successor)
 	return append(b, '}')
 }
 
@@ -2142,6 +2217,12 @@ func (x *Seat) decodeJSON(d *jx.Decoder) error {
 			f.str(2, "state", &x.State)
 		case "until":
 			number(&f, 3, "until", &x.Until)
+		case "ready":
+			f.boolean(4, "ready", &x.Ready)
+		case "owner":
+			f.boolean(5, "owner", &x.Owner)
+		case "successor":
+			number(&f, 6, "successor", &x.Successor)
 		default:
 			f.skip()
 		}
@@ -2248,6 +2329,7 @@ func (x *RoomRemove) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"ban":`, x.Ban)
 	b = putNumber(b, start, `"until":`, x.Until)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putNumber(b, start, `"term":`, x.Term)
 	return append(b, '}')
 }
 
@@ -2265,6 +2347,218 @@ func (x *RoomRemove) decodeJSON(d *jx.Decoder) error {
 			number(&f, 3, "until", &x.Until)
 		case "client_id":
 			f.str(4, "client_id", &x.ClientId)
+		case "term":
+			number(&f, 5, "term", &x.Term)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyReady) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putBool(b, start, `"ready":`, x.Ready)
+	return append(b, '}')
+}
+
+func (x *LobbyReady) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
+		case "ready":
+			f.boolean(2, "ready", &x.Ready)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyStart) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putNumber(b, start, `"term":`, x.Term)
+	b = putBool(b, start, `"cancel":`, x.Cancel)
+	return append(b, '}')
+}
+
+func (x *LobbyStart) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
+		case "term":
+			number(&f, 2, "term", &x.Term)
+		case "cancel":
+			f.boolean(3, "cancel", &x.Cancel)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyOwner) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putNumber(b, start, `"term":`, x.Term)
+	b = putString(b, start, `"user":`, x.User)
+	b = putStrings(b, start, `"successors":`, x.Successors)
+	return append(b, '}')
+}
+
+func (x *LobbyOwner) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
+		case "term":
+			number(&f, 2, "term", &x.Term)
+		case "user":
+			f.str(3, "user", &x.User)
+		case "successors":
+			f.strings(4, "successors", &x.Successors)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyServer) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putString(b, start, `"launch":`, x.Launch)
+	b = putString(b, start, `"address":`, x.Address)
+	b = putRaw(b, start, `"data":`, x.Data)
+	b = putOptional(b, start, `"backfill":`, x.Backfill)
+	b = putBool(b, start, `"end":`, x.End)
+	return append(b, '}')
+}
+
+func (x *LobbyServer) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
+		case "launch":
+			f.str(2, "launch", &x.Launch)
+		case "address":
+			f.str(3, "address", &x.Address)
+		case "data":
+			f.raw(4, "data", &x.Data)
+		case "backfill":
+			optional(&f, 5, "backfill", &x.Backfill)
+		case "end":
+			f.boolean(6, "end", &x.End)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyToken) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	return append(b, '}')
+}
+
+func (x *LobbyToken) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *JoinToken) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"token":`, x.Token)
+	b = putNumber(b, start, `"expires_at":`, x.ExpiresAt)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"launch":`, x.Launch)
+	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"seat":`, x.Seat)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putString(b, start, `"address":`, x.Address)
+	return append(b, '}')
+}
+
+func (x *JoinToken) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "token":
+			f.str(0, "token", &x.Token)
+		case "expires_at":
+			number(&f, 1, "expires_at", &x.ExpiresAt)
+		case "room":
+			f.str(2, "room", &x.Room)
+		case "launch":
+			f.str(3, "launch", &x.Launch)
+		case "user":
+			f.str(4, "user", &x.User)
+		case "seat":
+			number(&f, 5, "seat", &x.Seat)
+		case "type":
+			f.str(6, "type", &x.Type)
+		case "address":
+			f.str(7, "address", &x.Address)
 		default:
 			f.skip()
 		}

@@ -4278,7 +4278,9 @@ type RoomSet struct {
 	// Only if ver is this still. Else CONFLICT, with the room as it is in data.
 	IfVer uint64 `protobuf:"varint,4,opt,name=if_ver,json=ifVer,proto3" json:"if_ver,omitempty"`
 	// If given, as for send: it is done once, however late a copy of it comes.
-	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// In a lobby: refused with CONFLICT unless this is the term of its owner.
+	Term          uint64 `protobuf:"varint,30,opt,name=term,proto3" json:"term,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4346,6 +4348,13 @@ func (x *RoomSet) GetClientId() string {
 		return x.ClientId
 	}
 	return ""
+}
+
+func (x *RoomSet) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
 }
 
 // RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
@@ -4481,7 +4490,36 @@ func (x *RoomSettings) GetLobby() *LobbySettings {
 type LobbySettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken.
-	Capacity      *uint32 `protobuf:"varint,1,opt,name=capacity,proto3,oneof" json:"capacity,omitempty"`
+	Capacity *uint32 `protobuf:"varint,1,opt,name=capacity,proto3,oneof" json:"capacity,omitempty"`
+	// How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000.
+	GraceMs *uint64 `protobuf:"varint,30,opt,name=grace_ms,json=graceMs,proto3,oneof" json:"grace_ms,omitempty"`
+	// The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000.
+	GameGraceMs *uint64 `protobuf:"varint,31,opt,name=game_grace_ms,json=gameGraceMs,proto3,oneof" json:"game_grace_ms,omitempty"`
+	// How long such a member stays ready: 2,000 to 30,000; if absent 10,000.
+	UnreadyMs *uint64 `protobuf:"varint,32,opt,name=unready_ms,json=unreadyMs,proto3,oneof" json:"unready_ms,omitempty"`
+	// How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or
+	// this long if it is given and more.
+	EmptyMs *uint64 `protobuf:"varint,33,opt,name=empty_ms,json=emptyMs,proto3,oneof" json:"empty_ms,omitempty"`
+	// Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor),
+	// none, or server (no member, and its game server may do what owners do).
+	Owner string `protobuf:"bytes,34,opt,name=owner,proto3" json:"owner,omitempty"`
+	// How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000.
+	OwnerMs *uint64 `protobuf:"varint,35,opt,name=owner_ms,json=ownerMs,proto3,oneof" json:"owner_ms,omitempty"`
+	// Who starts the game: owner (if absent), or ready: it starts by itself when enough are.
+	Start string `protobuf:"bytes,36,opt,name=start,proto3" json:"start,omitempty"`
+	// How many players have to be ready; absent or 0: all. Spectators never count.
+	MinReady *uint32 `protobuf:"varint,37,opt,name=min_ready,json=minReady,proto3,oneof" json:"min_ready,omitempty"`
+	// How long the ready check lasts: 5,000 to 120,000; if absent 30,000.
+	CheckMs *uint64 `protobuf:"varint,38,opt,name=check_ms,json=checkMs,proto3,oneof" json:"check_ms,omitempty"`
+	// How long the countdown lasts: 0 to 60,000; if absent 5,000.
+	CountdownMs *uint64 `protobuf:"varint,39,opt,name=countdown_ms,json=countdownMs,proto3,oneof" json:"countdown_ms,omitempty"`
+	// Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one,
+	// else none. Only an application can say another than the kind does.
+	Server string `protobuf:"bytes,40,opt,name=server,proto3" json:"server,omitempty"`
+	// How long a game server has to attach: 5,000 to 300,000; if absent 30,000.
+	LaunchMs *uint64 `protobuf:"varint,41,opt,name=launch_ms,json=launchMs,proto3,oneof" json:"launch_ms,omitempty"`
+	// How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000.
+	LeaseMs       *uint64 `protobuf:"varint,42,opt,name=lease_ms,json=leaseMs,proto3,oneof" json:"lease_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4523,13 +4561,124 @@ func (x *LobbySettings) GetCapacity() uint32 {
 	return 0
 }
 
+func (x *LobbySettings) GetGraceMs() uint64 {
+	if x != nil && x.GraceMs != nil {
+		return *x.GraceMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetGameGraceMs() uint64 {
+	if x != nil && x.GameGraceMs != nil {
+		return *x.GameGraceMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetUnreadyMs() uint64 {
+	if x != nil && x.UnreadyMs != nil {
+		return *x.UnreadyMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetEmptyMs() uint64 {
+	if x != nil && x.EmptyMs != nil {
+		return *x.EmptyMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *LobbySettings) GetOwnerMs() uint64 {
+	if x != nil && x.OwnerMs != nil {
+		return *x.OwnerMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetStart() string {
+	if x != nil {
+		return x.Start
+	}
+	return ""
+}
+
+func (x *LobbySettings) GetMinReady() uint32 {
+	if x != nil && x.MinReady != nil {
+		return *x.MinReady
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetCheckMs() uint64 {
+	if x != nil && x.CheckMs != nil {
+		return *x.CheckMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetCountdownMs() uint64 {
+	if x != nil && x.CountdownMs != nil {
+		return *x.CountdownMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetServer() string {
+	if x != nil {
+		return x.Server
+	}
+	return ""
+}
+
+func (x *LobbySettings) GetLaunchMs() uint64 {
+	if x != nil && x.LaunchMs != nil {
+		return *x.LaunchMs
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetLeaseMs() uint64 {
+	if x != nil && x.LeaseMs != nil {
+		return *x.LeaseMs
+	}
+	return 0
+}
+
 // Lobby is how a lobby stands.
 type Lobby struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// All of them, by number. Absent in an entry of the log, whose members say which have changed.
 	Seats []*Seat `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
 	// How many seats it has.
-	Capacity      uint32 `protobuf:"varint,2,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	Capacity uint32 `protobuf:"varint,2,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	// open, ready (the ready check runs), countdown, allocating or in_game
+	Phase string `protobuf:"bytes,30,opt,name=phase,proto3" json:"phase,omitempty"`
+	// When ready, countdown and allocating end.
+	Until uint64 `protobuf:"varint,31,opt,name=until,proto3" json:"until,omitempty"`
+	// Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone.
+	Cause string `protobuf:"bytes,32,opt,name=cause,proto3" json:"cause,omitempty"`
+	// With unready: the number of the seat by which there were too few.
+	By uint64 `protobuf:"varint,33,opt,name=by,proto3" json:"by,omitempty"`
+	// Counts its owners.
+	Term uint64 `protobuf:"varint,34,opt,name=term,proto3" json:"term,omitempty"`
+	// Why the owner has changed last: created, left, disconnected or given.
+	OwnerCause string `protobuf:"bytes,35,opt,name=owner_cause,json=ownerCause,proto3" json:"owner_cause,omitempty"`
+	// While allocating and in the game: names this game. The server of a hook is the user $server/ and this.
+	Launch string `protobuf:"bytes,36,opt,name=launch,proto3" json:"launch,omitempty"`
+	// Where the game server is.
+	Address string `protobuf:"bytes,37,opt,name=address,proto3" json:"address,omitempty"`
+	// What else it tells the players.
+	Data string `protobuf:"bytes,38,opt,name=data,proto3" json:"data,omitempty"`
+	// How many more players may join the game.
+	Backfill      uint32 `protobuf:"varint,39,opt,name=backfill,proto3" json:"backfill,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4578,6 +4727,76 @@ func (x *Lobby) GetCapacity() uint32 {
 	return 0
 }
 
+func (x *Lobby) GetPhase() string {
+	if x != nil {
+		return x.Phase
+	}
+	return ""
+}
+
+func (x *Lobby) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *Lobby) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+func (x *Lobby) GetBy() uint64 {
+	if x != nil {
+		return x.By
+	}
+	return 0
+}
+
+func (x *Lobby) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Lobby) GetOwnerCause() string {
+	if x != nil {
+		return x.OwnerCause
+	}
+	return ""
+}
+
+func (x *Lobby) GetLaunch() string {
+	if x != nil {
+		return x.Launch
+	}
+	return ""
+}
+
+func (x *Lobby) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *Lobby) GetData() string {
+	if x != nil {
+		return x.Data
+	}
+	return ""
+}
+
+func (x *Lobby) GetBackfill() uint32 {
+	if x != nil {
+		return x.Backfill
+	}
+	return 0
+}
+
 // Seat is a place in a lobby.
 type Seat struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4588,7 +4807,13 @@ type Seat struct {
 	// taken
 	State string `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	// When it is freed, unless something happens before; absent: never.
-	Until         uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	Until uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	// Its user is ready to play.
+	Ready bool `protobuf:"varint,30,opt,name=ready,proto3" json:"ready,omitempty"`
+	// Its user owns the lobby.
+	Owner bool `protobuf:"varint,31,opt,name=owner,proto3" json:"owner,omitempty"`
+	// Its place among those whom the owner has named, from 1.
+	Successor     uint32 `protobuf:"varint,32,opt,name=successor,proto3" json:"successor,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4647,6 +4872,27 @@ func (x *Seat) GetState() string {
 func (x *Seat) GetUntil() uint64 {
 	if x != nil {
 		return x.Until
+	}
+	return 0
+}
+
+func (x *Seat) GetReady() bool {
+	if x != nil {
+		return x.Ready
+	}
+	return false
+}
+
+func (x *Seat) GetOwner() bool {
+	if x != nil {
+		return x.Owner
+	}
+	return false
+}
+
+func (x *Seat) GetSuccessor() uint32 {
+	if x != nil {
+		return x.Successor
 	}
 	return 0
 }
@@ -4844,7 +5090,9 @@ type RoomRemove struct {
 	// When the ban ends; absent: never.
 	Until uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
 	// If given, as for send: it is done once, however late a copy of it comes.
-	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// In a lobby: refused with CONFLICT unless this is the term of its owner.
+	Term          uint64 `protobuf:"varint,30,opt,name=term,proto3" json:"term,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4914,6 +5162,479 @@ func (x *RoomRemove) GetClientId() string {
 	return ""
 }
 
+func (x *RoomRemove) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+// LobbyReady says whether this user is ready to play.
+type LobbyReady struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	Ready         bool   `protobuf:"varint,3,opt,name=ready,proto3" json:"ready,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyReady) Reset() {
+	*x = LobbyReady{}
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyReady) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyReady) ProtoMessage() {}
+
+func (x *LobbyReady) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
+func (*LobbyReady) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *LobbyReady) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *LobbyReady) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+func (x *LobbyReady) GetReady() bool {
+	if x != nil {
+		return x.Ready
+	}
+	return false
+}
+
+// LobbyStart is the owner's: it is ready, and the countdown begins if enough are, else the ready check.
+type LobbyStart struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// If given: refused with CONFLICT unless this is the term of the owner.
+	Term uint64 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
+	// Back to open instead, from ready, countdown or allocating.
+	Cancel        bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyStart) Reset() {
+	*x = LobbyStart{}
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyStart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyStart) ProtoMessage() {}
+
+func (x *LobbyStart) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
+func (*LobbyStart) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *LobbyStart) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *LobbyStart) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+func (x *LobbyStart) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *LobbyStart) GetCancel() bool {
+	if x != nil {
+		return x.Cancel
+	}
+	return false
+}
+
+// LobbyOwner is the owner's: it says who owns the lobby from now on, or after it.
+type LobbyOwner struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// If given: refused with CONFLICT unless this is the term of the owner.
+	Term uint64 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
+	// A member who is the owner from now on; absent: successors are named instead.
+	User string `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`
+	// Up to 64 members, in their order, in the place of those who were named.
+	Successors    []string `protobuf:"bytes,5,rep,name=successors,proto3" json:"successors,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyOwner) Reset() {
+	*x = LobbyOwner{}
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyOwner) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyOwner) ProtoMessage() {}
+
+func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
+func (*LobbyOwner) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *LobbyOwner) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *LobbyOwner) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+func (x *LobbyOwner) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *LobbyOwner) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *LobbyOwner) GetSuccessors() []string {
+	if x != nil {
+		return x.Successors
+	}
+	return nil
+}
+
+// LobbyServer is the game server's, or the owner's if no hook is asked. It renews the lease. With an address, or from an owner, it
+// also attaches: the game begins.
+type LobbyServer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// If given: refused with EXPIRED unless this is the launch of the lobby.
+	Launch string `protobuf:"bytes,3,opt,name=launch,proto3" json:"launch,omitempty"`
+	// Where players connect; at most 512 bytes.
+	Address string `protobuf:"bytes,4,opt,name=address,proto3" json:"address,omitempty"`
+	// A JSON object for the players, in the place of the one before; at most 4 KiB.
+	Data string `protobuf:"bytes,5,opt,name=data,proto3" json:"data,omitempty"`
+	// So many players may join the game from now on.
+	Backfill *uint32 `protobuf:"varint,6,opt,name=backfill,proto3,oneof" json:"backfill,omitempty"`
+	// The game is over: the lobby is open again.
+	End           bool `protobuf:"varint,7,opt,name=end,proto3" json:"end,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyServer) Reset() {
+	*x = LobbyServer{}
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyServer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyServer) ProtoMessage() {}
+
+func (x *LobbyServer) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
+func (*LobbyServer) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *LobbyServer) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *LobbyServer) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+func (x *LobbyServer) GetLaunch() string {
+	if x != nil {
+		return x.Launch
+	}
+	return ""
+}
+
+func (x *LobbyServer) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *LobbyServer) GetData() string {
+	if x != nil {
+		return x.Data
+	}
+	return ""
+}
+
+func (x *LobbyServer) GetBackfill() uint32 {
+	if x != nil && x.Backfill != nil {
+		return *x.Backfill
+	}
+	return 0
+}
+
+func (x *LobbyServer) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+// LobbyToken asks for this member's join token, while the lobby is in the game.
+type LobbyToken struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyToken) Reset() {
+	*x = LobbyToken{}
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyToken) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyToken) ProtoMessage() {}
+
+func (x *LobbyToken) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
+func (*LobbyToken) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *LobbyToken) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+// JoinToken lets a member into a game server.
+type JoinToken struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A JWT, signed with a key of /.well-known/jwks.json. It says what follows here, but for the address.
+	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	// A minute from now.
+	ExpiresAt uint64 `protobuf:"varint,2,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	Room      string `protobuf:"bytes,3,opt,name=room,proto3" json:"room,omitempty"`
+	Launch    string `protobuf:"bytes,4,opt,name=launch,proto3" json:"launch,omitempty"`
+	User      string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	// The number of its seat.
+	Seat uint64 `protobuf:"varint,6,opt,name=seat,proto3" json:"seat,omitempty"`
+	// The type of its seat.
+	Type string `protobuf:"bytes,7,opt,name=type,proto3" json:"type,omitempty"`
+	// Where the game server is.
+	Address       string `protobuf:"bytes,8,opt,name=address,proto3" json:"address,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JoinToken) Reset() {
+	*x = JoinToken{}
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JoinToken) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JoinToken) ProtoMessage() {}
+
+func (x *JoinToken) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
+func (*JoinToken) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *JoinToken) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+func (x *JoinToken) GetExpiresAt() uint64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
+func (x *JoinToken) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *JoinToken) GetLaunch() string {
+	if x != nil {
+		return x.Launch
+	}
+	return ""
+}
+
+func (x *JoinToken) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *JoinToken) GetSeat() uint64 {
+	if x != nil {
+		return x.Seat
+	}
+	return 0
+}
+
+func (x *JoinToken) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *JoinToken) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
 // RoomMute keeps members from writing for a time, also if they leave and come back. Who may remove them may do it.
 type RoomMute struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4930,7 +5651,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4942,7 +5663,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4955,7 +5676,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -4997,7 +5718,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5009,7 +5730,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5022,7 +5743,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -5050,7 +5771,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5062,7 +5783,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5075,7 +5796,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -5124,7 +5845,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5136,7 +5857,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5149,7 +5870,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -5184,7 +5905,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5196,7 +5917,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5209,7 +5930,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -5277,7 +5998,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5289,7 +6010,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5302,7 +6023,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Send) GetRoom() string {
@@ -5392,7 +6113,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5404,7 +6125,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5417,7 +6138,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -5468,7 +6189,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5480,7 +6201,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5493,7 +6214,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Edit) GetRoom() string {
@@ -5552,7 +6273,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5564,7 +6285,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5577,7 +6298,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Delete) GetRoom() string {
@@ -5621,7 +6342,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5633,7 +6354,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5646,7 +6367,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *React) GetRoom() string {
@@ -5705,7 +6426,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5717,7 +6438,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5730,7 +6451,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -5767,7 +6488,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5779,7 +6500,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5792,7 +6513,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Reaction) GetKey() string {
@@ -5830,7 +6551,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5842,7 +6563,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5855,7 +6576,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -5890,7 +6611,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5902,7 +6623,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5915,7 +6636,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -5946,7 +6667,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5958,7 +6679,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5971,7 +6692,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -6016,7 +6737,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6028,7 +6749,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6041,7 +6762,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Append) GetRoom() string {
@@ -6096,7 +6817,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6108,7 +6829,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6121,7 +6842,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -6146,7 +6867,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6158,7 +6879,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6171,7 +6892,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -6223,7 +6944,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6235,7 +6956,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6248,7 +6969,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -6303,7 +7024,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6315,7 +7036,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6328,7 +7049,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -6350,7 +7071,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6362,7 +7083,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6375,7 +7096,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -6411,7 +7132,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6423,7 +7144,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6436,7 +7157,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Cast) GetRoom() string {
@@ -6492,7 +7213,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6504,7 +7225,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6517,7 +7238,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -6575,7 +7296,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6587,7 +7308,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6600,7 +7321,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *History) GetRoom() string {
@@ -6657,7 +7378,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6669,7 +7390,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6682,7 +7403,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -6709,7 +7430,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6721,7 +7442,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6734,7 +7455,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -6756,7 +7477,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6768,7 +7489,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6781,7 +7502,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -6812,7 +7533,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6824,7 +7545,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6837,7 +7558,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Read) GetRoom() string {
@@ -6874,7 +7595,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6886,7 +7607,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6899,7 +7620,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -6927,7 +7648,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6939,7 +7660,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6952,7 +7673,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -7007,7 +7728,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7019,7 +7740,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7032,7 +7753,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -7148,7 +7869,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7160,7 +7881,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7173,7 +7894,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -7214,7 +7935,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7226,7 +7947,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7239,7 +7960,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -7305,7 +8026,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7317,7 +8038,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7330,7 +8051,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -7465,7 +8186,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7477,7 +8198,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7490,7 +8211,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -7672,7 +8393,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7684,7 +8405,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7697,7 +8418,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -7732,7 +8453,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7744,7 +8465,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7757,7 +8478,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -7810,7 +8531,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7822,7 +8543,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7835,7 +8556,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Contact) GetUser() string {
@@ -7862,7 +8583,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7874,7 +8595,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7887,7 +8608,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -7910,7 +8631,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7922,7 +8643,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7935,7 +8656,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -7963,7 +8684,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7975,7 +8696,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7988,7 +8709,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -8025,7 +8746,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8037,7 +8758,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8050,7 +8771,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -8108,7 +8829,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8120,7 +8841,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8133,7 +8854,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Block) GetAdd() []string {
@@ -8175,7 +8896,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8187,7 +8908,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8200,7 +8921,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Publish) GetUser() string {
@@ -8264,7 +8985,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8276,7 +8997,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8289,7 +9010,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -8321,7 +9042,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8333,7 +9054,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8346,7 +9067,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -8381,7 +9102,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8393,7 +9114,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8406,7 +9127,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -8441,7 +9162,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8453,7 +9174,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8466,7 +9187,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -8513,7 +9234,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8525,7 +9246,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8538,7 +9259,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Device) GetProvider() string {
@@ -8571,7 +9292,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8583,7 +9304,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8596,7 +9317,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 type WebpushKeyReply struct {
@@ -8609,7 +9330,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8621,7 +9342,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8634,7 +9355,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -8664,7 +9385,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8676,7 +9397,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8689,7 +9410,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -8742,7 +9463,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8754,7 +9475,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8767,7 +9488,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -8817,7 +9538,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8829,7 +9550,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8842,7 +9563,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -8923,7 +9644,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8935,7 +9656,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8948,7 +9669,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Occupant) GetUser() string {
@@ -8990,7 +9711,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9002,7 +9723,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9015,7 +9736,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -9065,7 +9786,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9077,7 +9798,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9090,7 +9811,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Presence) GetUser() string {
@@ -9201,7 +9922,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9213,7 +9934,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9226,7 +9947,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -9276,7 +9997,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9288,7 +10009,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9301,7 +10022,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -9365,7 +10086,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9377,7 +10098,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9390,7 +10111,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -9460,7 +10181,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9472,7 +10193,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9485,7 +10206,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -9515,7 +10236,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9527,7 +10248,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9540,7 +10261,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -9579,7 +10300,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9591,7 +10312,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9604,7 +10325,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -9645,7 +10366,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9657,7 +10378,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9670,7 +10391,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -9714,7 +10435,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9726,7 +10447,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9739,7 +10460,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -10192,13 +10913,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
 	"\x05owner\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x05owner\x12\x1c\n" +
-	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\xbb\x01\n" +
+	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\xcf\x01\n" +
 	"\aRoomSet\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x123\n" +
 	"\bsettings\x18\x02 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
 	"\bdocument\x18\x03 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x15\n" +
 	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\x12\x1b\n" +
-	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\xfb\x02\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
+	"\x04term\x18\x1e \x01(\x04R\x04term\"\xfb\x02\n" +
 	"\fRoomSettings\x12\x12\n" +
 	"\x04send\x18\x01 \x01(\tR\x04send\x12\x1b\n" +
 	"\x06closed\x18\x02 \x01(\bH\x00R\x06closed\x88\x01\x01\x12\x1c\n" +
@@ -10219,18 +10941,59 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_keep_msB\r\n" +
 	"\v_keep_bytesB\x0e\n" +
-	"\f_max_members\"=\n" +
+	"\f_max_members\"\xe9\x04\n" +
 	"\rLobbySettings\x12\x1f\n" +
-	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01B\v\n" +
-	"\t_capacity\"J\n" +
+	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12\x1e\n" +
+	"\bgrace_ms\x18\x1e \x01(\x04H\x01R\agraceMs\x88\x01\x01\x12'\n" +
+	"\rgame_grace_ms\x18\x1f \x01(\x04H\x02R\vgameGraceMs\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"unready_ms\x18  \x01(\x04H\x03R\tunreadyMs\x88\x01\x01\x12\x1e\n" +
+	"\bempty_ms\x18! \x01(\x04H\x04R\aemptyMs\x88\x01\x01\x12\x14\n" +
+	"\x05owner\x18\" \x01(\tR\x05owner\x12\x1e\n" +
+	"\bowner_ms\x18# \x01(\x04H\x05R\aownerMs\x88\x01\x01\x12\x14\n" +
+	"\x05start\x18$ \x01(\tR\x05start\x12 \n" +
+	"\tmin_ready\x18% \x01(\rH\x06R\bminReady\x88\x01\x01\x12\x1e\n" +
+	"\bcheck_ms\x18& \x01(\x04H\aR\acheckMs\x88\x01\x01\x12&\n" +
+	"\fcountdown_ms\x18' \x01(\x04H\bR\vcountdownMs\x88\x01\x01\x12\x16\n" +
+	"\x06server\x18( \x01(\tR\x06server\x12 \n" +
+	"\tlaunch_ms\x18) \x01(\x04H\tR\blaunchMs\x88\x01\x01\x12\x1e\n" +
+	"\blease_ms\x18* \x01(\x04H\n" +
+	"R\aleaseMs\x88\x01\x01B\v\n" +
+	"\t_capacityB\v\n" +
+	"\t_grace_msB\x10\n" +
+	"\x0e_game_grace_msB\r\n" +
+	"\v_unready_msB\v\n" +
+	"\t_empty_msB\v\n" +
+	"\t_owner_msB\f\n" +
+	"\n" +
+	"_min_readyB\v\n" +
+	"\t_check_msB\x0f\n" +
+	"\r_countdown_msB\f\n" +
+	"\n" +
+	"_launch_msB\v\n" +
+	"\t_lease_ms\"\xb9\x02\n" +
 	"\x05Lobby\x12%\n" +
 	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12\x1a\n" +
-	"\bcapacity\x18\x02 \x01(\rR\bcapacity\"^\n" +
+	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x14\n" +
+	"\x05phase\x18\x1e \x01(\tR\x05phase\x12\x14\n" +
+	"\x05until\x18\x1f \x01(\x04R\x05until\x12\x14\n" +
+	"\x05cause\x18  \x01(\tR\x05cause\x12\x0e\n" +
+	"\x02by\x18! \x01(\x04R\x02by\x12\x12\n" +
+	"\x04term\x18\" \x01(\x04R\x04term\x12\x1f\n" +
+	"\vowner_cause\x18# \x01(\tR\n" +
+	"ownerCause\x12\x16\n" +
+	"\x06launch\x18$ \x01(\tR\x06launch\x12\x18\n" +
+	"\aaddress\x18% \x01(\tR\aaddress\x12\x18\n" +
+	"\x04data\x18& \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x1a\n" +
+	"\bbackfill\x18' \x01(\rR\bbackfill\"\xa8\x01\n" +
 	"\x04Seat\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05state\x18\x03 \x01(\tR\x05state\x12\x14\n" +
-	"\x05until\x18\x04 \x01(\x04R\x05until\";\n" +
+	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x14\n" +
+	"\x05ready\x18\x1e \x01(\bR\x05ready\x12\x14\n" +
+	"\x05owner\x18\x1f \x01(\bR\x05owner\x12\x1c\n" +
+	"\tsuccessor\x18  \x01(\rR\tsuccessor\";\n" +
 	"\bRoomJoin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\";\n" +
@@ -10241,14 +11004,57 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
 	"\x04role\x18\x03 \x01(\tR\x04role\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"{\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x8f\x01\n" +
 	"\n" +
 	"RoomRemove\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x10\n" +
 	"\x03ban\x18\x03 \x01(\bR\x03ban\x12\x14\n" +
 	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x1b\n" +
-	"\tclient_id\x18\x05 \x01(\tR\bclientId\"g\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
+	"\x04term\x18\x1e \x01(\x04R\x04term\"S\n" +
+	"\n" +
+	"LobbyReady\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x14\n" +
+	"\x05ready\x18\x03 \x01(\bR\x05ready\"i\n" +
+	"\n" +
+	"LobbyStart\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
+	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x16\n" +
+	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\x85\x01\n" +
+	"\n" +
+	"LobbyOwner\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
+	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
+	"\x04user\x18\x04 \x01(\tR\x04user\x12\x1e\n" +
+	"\n" +
+	"successors\x18\x05 \x03(\tR\n" +
+	"successors\"\xca\x01\n" +
+	"\vLobbyServer\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
+	"\x06launch\x18\x03 \x01(\tR\x06launch\x12\x18\n" +
+	"\aaddress\x18\x04 \x01(\tR\aaddress\x12\x18\n" +
+	"\x04data\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x1f\n" +
+	"\bbackfill\x18\x06 \x01(\rH\x00R\bbackfill\x88\x01\x01\x12\x10\n" +
+	"\x03end\x18\a \x01(\bR\x03endB\v\n" +
+	"\t_backfill\" \n" +
+	"\n" +
+	"LobbyToken\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"\xc2\x01\n" +
+	"\tJoinToken\x12\x14\n" +
+	"\x05token\x18\x01 \x01(\tR\x05token\x12\x1d\n" +
+	"\n" +
+	"expires_at\x18\x02 \x01(\x04R\texpiresAt\x12\x12\n" +
+	"\x04room\x18\x03 \x01(\tR\x04room\x12\x16\n" +
+	"\x06launch\x18\x04 \x01(\tR\x06launch\x12\x12\n" +
+	"\x04user\x18\x05 \x01(\tR\x04user\x12\x12\n" +
+	"\x04seat\x18\x06 \x01(\x04R\x04seat\x12\x12\n" +
+	"\x04type\x18\a \x01(\tR\x04type\x12\x18\n" +
+	"\aaddress\x18\b \x01(\tR\aaddress\"g\n" +
 	"\bRoomMute\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x14\n" +
@@ -10678,7 +11484,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 108)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 114)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -10727,72 +11533,78 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*RoomQuit)(nil),                  // 44: muster.v1.RoomQuit
 	(*RoomAdd)(nil),                   // 45: muster.v1.RoomAdd
 	(*RoomRemove)(nil),                // 46: muster.v1.RoomRemove
-	(*RoomMute)(nil),                  // 47: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 48: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 49: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 50: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 51: muster.v1.RoomMember
-	(*Send)(nil),                      // 52: muster.v1.Send
-	(*SendReply)(nil),                 // 53: muster.v1.SendReply
-	(*Edit)(nil),                      // 54: muster.v1.Edit
-	(*Delete)(nil),                    // 55: muster.v1.Delete
-	(*React)(nil),                     // 56: muster.v1.React
-	(*Reacted)(nil),                   // 57: muster.v1.Reacted
-	(*Reaction)(nil),                  // 58: muster.v1.Reaction
-	(*Receipts)(nil),                  // 59: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 60: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 61: muster.v1.Ticks
-	(*Append)(nil),                    // 62: muster.v1.Append
-	(*AppendReply)(nil),               // 63: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 64: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 65: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 66: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 67: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 68: muster.v1.Cast
-	(*CastPush)(nil),                  // 69: muster.v1.CastPush
-	(*History)(nil),                   // 70: muster.v1.History
-	(*Histories)(nil),                 // 71: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 72: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 73: muster.v1.RoomOffset
-	(*Read)(nil),                      // 74: muster.v1.Read
-	(*Conversations)(nil),             // 75: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 76: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 77: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 78: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 79: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 80: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 81: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 82: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 83: muster.v1.MemberChange
-	(*Contact)(nil),                   // 84: muster.v1.Contact
-	(*ContactReply)(nil),              // 85: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 86: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 87: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 88: muster.v1.ContactRow
-	(*Block)(nil),                     // 89: muster.v1.Block
-	(*Publish)(nil),                   // 90: muster.v1.Publish
-	(*PublishReply)(nil),              // 91: muster.v1.PublishReply
-	(*Ack)(nil),                       // 92: muster.v1.Ack
-	(*RoomAck)(nil),                   // 93: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 94: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 95: muster.v1.Device
-	(*WebpushKey)(nil),                // 96: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 97: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 98: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 99: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 100: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 101: muster.v1.Occupant
-	(*DeviceState)(nil),               // 102: muster.v1.DeviceState
-	(*Presence)(nil),                  // 103: muster.v1.Presence
-	(*Self)(nil),                      // 104: muster.v1.Self
-	(*TypingPush)(nil),                // 105: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 106: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 107: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 108: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 109: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 110: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 111: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 112: google.protobuf.FieldOptions
+	(*LobbyReady)(nil),                // 47: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 48: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 49: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 50: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 51: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 52: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 53: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 54: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 55: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 56: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 57: muster.v1.RoomMember
+	(*Send)(nil),                      // 58: muster.v1.Send
+	(*SendReply)(nil),                 // 59: muster.v1.SendReply
+	(*Edit)(nil),                      // 60: muster.v1.Edit
+	(*Delete)(nil),                    // 61: muster.v1.Delete
+	(*React)(nil),                     // 62: muster.v1.React
+	(*Reacted)(nil),                   // 63: muster.v1.Reacted
+	(*Reaction)(nil),                  // 64: muster.v1.Reaction
+	(*Receipts)(nil),                  // 65: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 66: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 67: muster.v1.Ticks
+	(*Append)(nil),                    // 68: muster.v1.Append
+	(*AppendReply)(nil),               // 69: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 70: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 71: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 72: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 73: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 74: muster.v1.Cast
+	(*CastPush)(nil),                  // 75: muster.v1.CastPush
+	(*History)(nil),                   // 76: muster.v1.History
+	(*Histories)(nil),                 // 77: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 78: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 79: muster.v1.RoomOffset
+	(*Read)(nil),                      // 80: muster.v1.Read
+	(*Conversations)(nil),             // 81: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 82: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 83: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 84: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 85: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 86: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 87: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 88: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 89: muster.v1.MemberChange
+	(*Contact)(nil),                   // 90: muster.v1.Contact
+	(*ContactReply)(nil),              // 91: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 92: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 93: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 94: muster.v1.ContactRow
+	(*Block)(nil),                     // 95: muster.v1.Block
+	(*Publish)(nil),                   // 96: muster.v1.Publish
+	(*PublishReply)(nil),              // 97: muster.v1.PublishReply
+	(*Ack)(nil),                       // 98: muster.v1.Ack
+	(*RoomAck)(nil),                   // 99: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 100: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 101: muster.v1.Device
+	(*WebpushKey)(nil),                // 102: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 103: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 104: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 105: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 106: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 107: muster.v1.Occupant
+	(*DeviceState)(nil),               // 108: muster.v1.DeviceState
+	(*Presence)(nil),                  // 109: muster.v1.Presence
+	(*Self)(nil),                      // 110: muster.v1.Self
+	(*TypingPush)(nil),                // 111: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 112: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 113: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 114: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 115: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 116: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 117: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 118: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -10811,37 +11623,37 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	29,  // 13: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	31,  // 14: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	32,  // 15: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	84,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	86,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	89,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
-	90,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	92,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	94,  // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	95,  // 22: muster.v1.Command.device:type_name -> muster.v1.Device
+	90,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	92,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	95,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
+	96,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	98,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	100, // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	101, // 22: muster.v1.Command.device:type_name -> muster.v1.Device
 	34,  // 23: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	35,  // 24: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	52,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
-	70,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
+	58,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
+	76,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
 	43,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
 	44,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
 	45,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
 	46,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	49,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	74,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
-	75,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	79,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	55,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	80,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
+	81,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	85,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	38,  // 35: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	48,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	54,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	55,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	68,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	71,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	56,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
-	59,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	62,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
-	65,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	47,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	96,  // 46: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	54,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	60,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	61,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	74,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	77,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	62,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
+	65,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	68,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
+	71,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	53,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	102, // 46: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
 	7,   // 47: muster.v1.Reply.error:type_name -> muster.v1.Error
 	10,  // 48: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
 	12,  // 49: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
@@ -10859,48 +11671,48 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	30,  // 61: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
 	6,   // 62: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
 	33,  // 63: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	85,  // 64: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	87,  // 65: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	91,  // 64: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	93,  // 65: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
 	6,   // 66: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	91,  // 67: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	97,  // 67: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
 	6,   // 68: muster.v1.Reply.ack:type_name -> muster.v1.Empty
 	6,   // 69: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
 	6,   // 70: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	111, // 71: muster.v1.Reply.push:type_name -> muster.v1.Push
+	117, // 71: muster.v1.Reply.push:type_name -> muster.v1.Push
 	36,  // 72: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
 	36,  // 73: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	53,  // 74: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	80,  // 75: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	59,  // 74: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	86,  // 75: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
 	36,  // 76: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
 	6,   // 77: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
 	36,  // 78: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
 	36,  // 79: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	50,  // 80: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	77,  // 81: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	76,  // 82: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	56,  // 80: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	83,  // 81: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	82,  // 82: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
 	6,   // 83: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
 	36,  // 84: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
 	6,   // 85: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	53,  // 86: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	53,  // 87: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	59,  // 86: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	59,  // 87: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
 	6,   // 88: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	72,  // 89: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	57,  // 90: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	60,  // 91: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	63,  // 92: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	66,  // 93: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	78,  // 89: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	63,  // 90: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	66,  // 91: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	69,  // 92: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	72,  // 93: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
 	6,   // 94: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	97,  // 95: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	103, // 95: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
 	1,   // 96: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
 	29,  // 97: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
 	9,   // 98: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	103, // 99: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	109, // 99: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
 	30,  // 100: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	104, // 101: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	98,  // 102: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	76,  // 103: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	103, // 104: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	103, // 105: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	110, // 101: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	104, // 102: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	82,  // 103: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	109, // 104: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	109, // 105: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
 	25,  // 106: muster.v1.Audience.state:type_name -> muster.v1.Rule
 	25,  // 107: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
 	25,  // 108: muster.v1.Audience.status:type_name -> muster.v1.Rule
@@ -10910,9 +11722,9 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	25,  // 112: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
 	27,  // 113: muster.v1.Audience.grant:type_name -> muster.v1.Grant
 	25,  // 114: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	101, // 115: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	107, // 115: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
 	7,   // 116: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	101, // 117: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	107, // 117: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
 	39,  // 118: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
 	39,  // 119: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
 	37,  // 120: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
@@ -10921,63 +11733,63 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	37,  // 123: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
 	40,  // 124: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
 	42,  // 125: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	51,  // 126: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	58,  // 127: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	67,  // 128: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	52,  // 129: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	73,  // 130: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	80,  // 131: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	77,  // 132: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	81,  // 133: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	78,  // 134: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	61,  // 135: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	81,  // 136: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	57,  // 126: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	64,  // 127: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	73,  // 128: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	58,  // 129: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	79,  // 130: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	86,  // 131: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	83,  // 132: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	87,  // 133: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	84,  // 134: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	67,  // 135: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	87,  // 136: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
 	7,   // 137: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	61,  // 138: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	83,  // 139: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	82,  // 140: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	58,  // 141: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	57,  // 142: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	67,  // 138: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	89,  // 139: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	88,  // 140: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	64,  // 141: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	63,  // 142: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
 	41,  // 143: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
 	39,  // 144: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
 	37,  // 145: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
 	42,  // 146: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	88,  // 147: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	88,  // 148: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	93,  // 149: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	100, // 150: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	99,  // 151: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	94,  // 147: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	94,  // 148: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	99,  // 149: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	106, // 150: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	105, // 151: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
 	0,   // 152: muster.v1.Occupant.state:type_name -> muster.v1.State
 	1,   // 153: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
 	0,   // 154: muster.v1.DeviceState.state:type_name -> muster.v1.State
 	0,   // 155: muster.v1.Presence.state:type_name -> muster.v1.State
 	3,   // 156: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	102, // 157: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	108, // 157: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
 	2,   // 158: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	103, // 159: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	109, // 159: muster.v1.Self.presence:type_name -> muster.v1.Presence
 	21,  // 160: muster.v1.Self.claims:type_name -> muster.v1.Claim
 	26,  // 161: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	101, // 162: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	101, // 163: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	107, // 164: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	107, // 162: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	107, // 163: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	113, // 164: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
 	2,   // 165: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	103, // 166: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	104, // 167: muster.v1.Push.self:type_name -> muster.v1.Self
-	105, // 168: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	106, // 169: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	108, // 170: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	109, // 171: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	110, // 172: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	98,  // 173: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	88,  // 174: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	81,  // 175: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	77,  // 176: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	69,  // 177: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	61,  // 178: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	57,  // 179: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	64,  // 180: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	112, // 181: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	112, // 182: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	109, // 166: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	110, // 167: muster.v1.Push.self:type_name -> muster.v1.Self
+	111, // 168: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	112, // 169: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	114, // 170: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	115, // 171: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	116, // 172: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	104, // 173: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	94,  // 174: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	87,  // 175: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	83,  // 176: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	75,  // 177: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	67,  // 178: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	63,  // 179: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	70,  // 180: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	118, // 181: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	118, // 182: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
 	183, // [183:183] is the sub-list for method output_type
 	183, // [183:183] is the sub-list for method input_type
 	183, // [183:183] is the sub-list for extension type_name
@@ -11096,15 +11908,16 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[36].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[66].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[75].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[46].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[72].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[81].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   108,
+			NumMessages:   114,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

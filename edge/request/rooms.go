@@ -104,7 +104,7 @@ func Settings(of string, m *wire.RoomSettings) *Fault {
 	if n := m.GetKeepBytes(); m != nil && m.KeepBytes != nil && (n < wire.MinKeepBytes || n > wire.MaxKeepBytes) {
 		return Bad("keep_bytes: want %d to %d", wire.MinKeepBytes, wire.MaxKeepBytes)
 	}
-	return lobbySettings(m.GetLobby()).In("lobby")
+	return cmp.Or(lobbySettings(m.GetLobby()), lifeSettings(m.GetLobby())).In("lobby")
 }
 
 // oneOf says that a word is none of some. It may be absent.

@@ -2201,6 +2201,45 @@ paths:
                         capacity:
                           description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
                           type: integer
+                        check_ms:
+                          description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                          type: integer
+                        countdown_ms:
+                          description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                          type: integer
+                        empty_ms:
+                          description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                          type: integer
+                        game_grace_ms:
+                          description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                          type: integer
+                        grace_ms:
+                          description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                          type: integer
+                        launch_ms:
+                          description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                          type: integer
+                        lease_ms:
+                          description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                          type: integer
+                        min_ready:
+                          description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                          type: integer
+                        owner:
+                          description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                          type: string
+                        owner_ms:
+                          description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                          type: integer
+                        server:
+                          description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                          type: string
+                        start:
+                          description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                          type: string
+                        unready_ms:
+                          description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+                          type: integer
                       type: object
                     max_members:
                       description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
@@ -2258,9 +2297,32 @@ paths:
                     additionalProperties: true
                     description: "Of a lobby, for its members and the application: how it stands at head."
                     properties:
+                      address:
+                        description: Where the game server is.
+                        type: string
+                      backfill:
+                        description: How many more players may join the game.
+                        type: integer
+                      by:
+                        description: "With unready: the number of the seat by which there were too few."
+                        type: integer
                       capacity:
                         description: How many seats it has.
                         type: integer
+                      cause:
+                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                        type: string
+                      data:
+                        description: What else it tells the players.
+                      launch:
+                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                        type: string
+                      owner_cause:
+                        description: "Why the owner has changed last: created, left, disconnected or given."
+                        type: string
+                      phase:
+                        description: open, ready (the ready check runs), countdown, allocating or in_game
+                        type: string
                       seats:
                         description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                         items:
@@ -2270,9 +2332,18 @@ paths:
                             number:
                               description: Seats are numbered in the order in which they were given. No number is given twice.
                               type: integer
+                            owner:
+                              description: Its user owns the lobby.
+                              type: boolean
+                            ready:
+                              description: Its user is ready to play.
+                              type: boolean
                             state:
                               description: taken
                               type: string
+                            successor:
+                              description: Its place among those whom the owner has named, from 1.
+                              type: integer
                             until:
                               description: "When it is freed, unless something happens before; absent: never."
                               type: integer
@@ -2284,6 +2355,12 @@ paths:
                             - state
                           type: object
                         type: array
+                      term:
+                        description: Counts its owners.
+                        type: integer
+                      until:
+                        description: When ready, countdown and allocating end.
+                        type: integer
                     required:
                       - capacity
                     type: object
@@ -2342,6 +2419,45 @@ paths:
                         properties:
                           capacity:
                             description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                          check_ms:
+                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                            type: integer
+                          countdown_ms:
+                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                            type: integer
+                          empty_ms:
+                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                            type: integer
+                          game_grace_ms:
+                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                            type: integer
+                          grace_ms:
+                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                            type: integer
+                          launch_ms:
+                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          lease_ms:
+                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          min_ready:
+                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                            type: integer
+                          owner:
+                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                            type: string
+                          owner_ms:
+                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                            type: integer
+                          server:
+                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                            type: string
+                          start:
+                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                            type: string
+                          unready_ms:
+                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                             type: integer
                         type: object
                       max_members:
@@ -2575,9 +2691,32 @@ paths:
                     additionalProperties: true
                     description: "Of a lobby, for its members and the application: how it stands at head."
                     properties:
+                      address:
+                        description: Where the game server is.
+                        type: string
+                      backfill:
+                        description: How many more players may join the game.
+                        type: integer
+                      by:
+                        description: "With unready: the number of the seat by which there were too few."
+                        type: integer
                       capacity:
                         description: How many seats it has.
                         type: integer
+                      cause:
+                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                        type: string
+                      data:
+                        description: What else it tells the players.
+                      launch:
+                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                        type: string
+                      owner_cause:
+                        description: "Why the owner has changed last: created, left, disconnected or given."
+                        type: string
+                      phase:
+                        description: open, ready (the ready check runs), countdown, allocating or in_game
+                        type: string
                       seats:
                         description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                         items:
@@ -2587,9 +2726,18 @@ paths:
                             number:
                               description: Seats are numbered in the order in which they were given. No number is given twice.
                               type: integer
+                            owner:
+                              description: Its user owns the lobby.
+                              type: boolean
+                            ready:
+                              description: Its user is ready to play.
+                              type: boolean
                             state:
                               description: taken
                               type: string
+                            successor:
+                              description: Its place among those whom the owner has named, from 1.
+                              type: integer
                             until:
                               description: "When it is freed, unless something happens before; absent: never."
                               type: integer
@@ -2601,6 +2749,12 @@ paths:
                             - state
                           type: object
                         type: array
+                      term:
+                        description: Counts its owners.
+                        type: integer
+                      until:
+                        description: When ready, countdown and allocating end.
+                        type: integer
                     required:
                       - capacity
                     type: object
@@ -2659,6 +2813,45 @@ paths:
                         properties:
                           capacity:
                             description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                          check_ms:
+                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                            type: integer
+                          countdown_ms:
+                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                            type: integer
+                          empty_ms:
+                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                            type: integer
+                          game_grace_ms:
+                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                            type: integer
+                          grace_ms:
+                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                            type: integer
+                          launch_ms:
+                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          lease_ms:
+                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          min_ready:
+                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                            type: integer
+                          owner:
+                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                            type: string
+                          owner_ms:
+                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                            type: integer
+                          server:
+                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                            type: string
+                          start:
+                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                            type: string
+                          unready_ms:
+                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                             type: integer
                         type: object
                       max_members:
@@ -2797,6 +2990,45 @@ paths:
                         capacity:
                           description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
                           type: integer
+                        check_ms:
+                          description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                          type: integer
+                        countdown_ms:
+                          description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                          type: integer
+                        empty_ms:
+                          description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                          type: integer
+                        game_grace_ms:
+                          description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                          type: integer
+                        grace_ms:
+                          description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                          type: integer
+                        launch_ms:
+                          description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                          type: integer
+                        lease_ms:
+                          description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                          type: integer
+                        min_ready:
+                          description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                          type: integer
+                        owner:
+                          description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                          type: string
+                        owner_ms:
+                          description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                          type: integer
+                        server:
+                          description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                          type: string
+                        start:
+                          description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                          type: string
+                        unready_ms:
+                          description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+                          type: integer
                       type: object
                     max_members:
                       description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
@@ -2812,6 +3044,9 @@ paths:
                       description: The least time between two messages of one member; at most 3,600,000.
                       type: integer
                   type: object
+                term:
+                  description: "In a lobby: refused with CONFLICT unless this is the term of its owner."
+                  type: integer
               type: object
         required: true
       responses:
@@ -2854,9 +3089,32 @@ paths:
                     additionalProperties: true
                     description: "Of a lobby, for its members and the application: how it stands at head."
                     properties:
+                      address:
+                        description: Where the game server is.
+                        type: string
+                      backfill:
+                        description: How many more players may join the game.
+                        type: integer
+                      by:
+                        description: "With unready: the number of the seat by which there were too few."
+                        type: integer
                       capacity:
                         description: How many seats it has.
                         type: integer
+                      cause:
+                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                        type: string
+                      data:
+                        description: What else it tells the players.
+                      launch:
+                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                        type: string
+                      owner_cause:
+                        description: "Why the owner has changed last: created, left, disconnected or given."
+                        type: string
+                      phase:
+                        description: open, ready (the ready check runs), countdown, allocating or in_game
+                        type: string
                       seats:
                         description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                         items:
@@ -2866,9 +3124,18 @@ paths:
                             number:
                               description: Seats are numbered in the order in which they were given. No number is given twice.
                               type: integer
+                            owner:
+                              description: Its user owns the lobby.
+                              type: boolean
+                            ready:
+                              description: Its user is ready to play.
+                              type: boolean
                             state:
                               description: taken
                               type: string
+                            successor:
+                              description: Its place among those whom the owner has named, from 1.
+                              type: integer
                             until:
                               description: "When it is freed, unless something happens before; absent: never."
                               type: integer
@@ -2880,6 +3147,12 @@ paths:
                             - state
                           type: object
                         type: array
+                      term:
+                        description: Counts its owners.
+                        type: integer
+                      until:
+                        description: When ready, countdown and allocating end.
+                        type: integer
                     required:
                       - capacity
                     type: object
@@ -2938,6 +3211,45 @@ paths:
                         properties:
                           capacity:
                             description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                          check_ms:
+                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                            type: integer
+                          countdown_ms:
+                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                            type: integer
+                          empty_ms:
+                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                            type: integer
+                          game_grace_ms:
+                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                            type: integer
+                          grace_ms:
+                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                            type: integer
+                          launch_ms:
+                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          lease_ms:
+                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          min_ready:
+                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                            type: integer
+                          owner:
+                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                            type: string
+                          owner_ms:
+                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                            type: integer
+                          server:
+                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                            type: string
+                          start:
+                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                            type: string
+                          unready_ms:
+                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                             type: integer
                         type: object
                       max_members:
@@ -3125,9 +3437,32 @@ paths:
                     additionalProperties: true
                     description: "Of a lobby, for its members and the application: how it stands at head."
                     properties:
+                      address:
+                        description: Where the game server is.
+                        type: string
+                      backfill:
+                        description: How many more players may join the game.
+                        type: integer
+                      by:
+                        description: "With unready: the number of the seat by which there were too few."
+                        type: integer
                       capacity:
                         description: How many seats it has.
                         type: integer
+                      cause:
+                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                        type: string
+                      data:
+                        description: What else it tells the players.
+                      launch:
+                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                        type: string
+                      owner_cause:
+                        description: "Why the owner has changed last: created, left, disconnected or given."
+                        type: string
+                      phase:
+                        description: open, ready (the ready check runs), countdown, allocating or in_game
+                        type: string
                       seats:
                         description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                         items:
@@ -3137,9 +3472,18 @@ paths:
                             number:
                               description: Seats are numbered in the order in which they were given. No number is given twice.
                               type: integer
+                            owner:
+                              description: Its user owns the lobby.
+                              type: boolean
+                            ready:
+                              description: Its user is ready to play.
+                              type: boolean
                             state:
                               description: taken
                               type: string
+                            successor:
+                              description: Its place among those whom the owner has named, from 1.
+                              type: integer
                             until:
                               description: "When it is freed, unless something happens before; absent: never."
                               type: integer
@@ -3151,6 +3495,12 @@ paths:
                             - state
                           type: object
                         type: array
+                      term:
+                        description: Counts its owners.
+                        type: integer
+                      until:
+                        description: When ready, countdown and allocating end.
+                        type: integer
                     required:
                       - capacity
                     type: object
@@ -3209,6 +3559,45 @@ paths:
                         properties:
                           capacity:
                             description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                          check_ms:
+                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                            type: integer
+                          countdown_ms:
+                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                            type: integer
+                          empty_ms:
+                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                            type: integer
+                          game_grace_ms:
+                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                            type: integer
+                          grace_ms:
+                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                            type: integer
+                          launch_ms:
+                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          lease_ms:
+                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          min_ready:
+                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                            type: integer
+                          owner:
+                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                            type: string
+                          owner_ms:
+                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                            type: integer
+                          server:
+                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                            type: string
+                          start:
+                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                            type: string
+                          unready_ms:
+                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                             type: integer
                         type: object
                       max_members:
@@ -3468,9 +3857,32 @@ paths:
                     additionalProperties: true
                     description: "Of a lobby, for its members and the application: how it stands at head."
                     properties:
+                      address:
+                        description: Where the game server is.
+                        type: string
+                      backfill:
+                        description: How many more players may join the game.
+                        type: integer
+                      by:
+                        description: "With unready: the number of the seat by which there were too few."
+                        type: integer
                       capacity:
                         description: How many seats it has.
                         type: integer
+                      cause:
+                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                        type: string
+                      data:
+                        description: What else it tells the players.
+                      launch:
+                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                        type: string
+                      owner_cause:
+                        description: "Why the owner has changed last: created, left, disconnected or given."
+                        type: string
+                      phase:
+                        description: open, ready (the ready check runs), countdown, allocating or in_game
+                        type: string
                       seats:
                         description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                         items:
@@ -3480,9 +3892,18 @@ paths:
                             number:
                               description: Seats are numbered in the order in which they were given. No number is given twice.
                               type: integer
+                            owner:
+                              description: Its user owns the lobby.
+                              type: boolean
+                            ready:
+                              description: Its user is ready to play.
+                              type: boolean
                             state:
                               description: taken
                               type: string
+                            successor:
+                              description: Its place among those whom the owner has named, from 1.
+                              type: integer
                             until:
                               description: "When it is freed, unless something happens before; absent: never."
                               type: integer
@@ -3494,6 +3915,12 @@ paths:
                             - state
                           type: object
                         type: array
+                      term:
+                        description: Counts its owners.
+                        type: integer
+                      until:
+                        description: When ready, countdown and allocating end.
+                        type: integer
                     required:
                       - capacity
                     type: object
@@ -3557,6 +3984,45 @@ paths:
                         properties:
                           capacity:
                             description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                          check_ms:
+                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                            type: integer
+                          countdown_ms:
+                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                            type: integer
+                          empty_ms:
+                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                            type: integer
+                          game_grace_ms:
+                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                            type: integer
+                          grace_ms:
+                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                            type: integer
+                          launch_ms:
+                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          lease_ms:
+                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          min_ready:
+                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                            type: integer
+                          owner:
+                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                            type: string
+                          owner_ms:
+                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                            type: integer
+                          server:
+                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                            type: string
+                          start:
+                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                            type: string
+                          unready_ms:
+                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                             type: integer
                         type: object
                       max_members:
@@ -3722,6 +4188,9 @@ paths:
                 client_id:
                   description: "If given, as for send: it is done once, however late a copy of it comes."
                   type: string
+                term:
+                  description: "In a lobby: refused with CONFLICT unless this is the term of its owner."
+                  type: integer
                 until:
                   description: "When the ban ends; absent: never."
                   type: integer
@@ -3777,9 +4246,32 @@ paths:
                     additionalProperties: true
                     description: "Of a lobby, for its members and the application: how it stands at head."
                     properties:
+                      address:
+                        description: Where the game server is.
+                        type: string
+                      backfill:
+                        description: How many more players may join the game.
+                        type: integer
+                      by:
+                        description: "With unready: the number of the seat by which there were too few."
+                        type: integer
                       capacity:
                         description: How many seats it has.
                         type: integer
+                      cause:
+                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                        type: string
+                      data:
+                        description: What else it tells the players.
+                      launch:
+                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                        type: string
+                      owner_cause:
+                        description: "Why the owner has changed last: created, left, disconnected or given."
+                        type: string
+                      phase:
+                        description: open, ready (the ready check runs), countdown, allocating or in_game
+                        type: string
                       seats:
                         description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                         items:
@@ -3789,9 +4281,18 @@ paths:
                             number:
                               description: Seats are numbered in the order in which they were given. No number is given twice.
                               type: integer
+                            owner:
+                              description: Its user owns the lobby.
+                              type: boolean
+                            ready:
+                              description: Its user is ready to play.
+                              type: boolean
                             state:
                               description: taken
                               type: string
+                            successor:
+                              description: Its place among those whom the owner has named, from 1.
+                              type: integer
                             until:
                               description: "When it is freed, unless something happens before; absent: never."
                               type: integer
@@ -3803,6 +4304,12 @@ paths:
                             - state
                           type: object
                         type: array
+                      term:
+                        description: Counts its owners.
+                        type: integer
+                      until:
+                        description: When ready, countdown and allocating end.
+                        type: integer
                     required:
                       - capacity
                     type: object
@@ -3866,6 +4373,45 @@ paths:
                         properties:
                           capacity:
                             description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                            type: integer
+                          check_ms:
+                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                            type: integer
+                          countdown_ms:
+                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                            type: integer
+                          empty_ms:
+                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                            type: integer
+                          game_grace_ms:
+                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                            type: integer
+                          grace_ms:
+                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                            type: integer
+                          launch_ms:
+                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          lease_ms:
+                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                            type: integer
+                          min_ready:
+                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                            type: integer
+                          owner:
+                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                            type: string
+                          owner_ms:
+                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                            type: integer
+                          server:
+                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                            type: string
+                          start:
+                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                            type: string
+                          unready_ms:
+                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                             type: integer
                         type: object
                       max_members:
@@ -4104,6 +4650,45 @@ paths:
                                     capacity:
                                       description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
                                       type: integer
+                                    check_ms:
+                                      description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                                      type: integer
+                                    countdown_ms:
+                                      description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                                      type: integer
+                                    empty_ms:
+                                      description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                                      type: integer
+                                    game_grace_ms:
+                                      description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                                      type: integer
+                                    grace_ms:
+                                      description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                                      type: integer
+                                    launch_ms:
+                                      description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                                      type: integer
+                                    lease_ms:
+                                      description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                                      type: integer
+                                    min_ready:
+                                      description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                                      type: integer
+                                    owner:
+                                      description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                                      type: string
+                                    owner_ms:
+                                      description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                                      type: integer
+                                    server:
+                                      description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                                      type: string
+                                    start:
+                                      description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                                      type: string
+                                    unready_ms:
+                                      description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+                                      type: integer
                                   type: object
                                 max_members:
                                   description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
@@ -4145,9 +4730,32 @@ paths:
                           additionalProperties: true
                           description: "Not a message: the lobby stands like this from now on."
                           properties:
+                            address:
+                              description: Where the game server is.
+                              type: string
+                            backfill:
+                              description: How many more players may join the game.
+                              type: integer
+                            by:
+                              description: "With unready: the number of the seat by which there were too few."
+                              type: integer
                             capacity:
                               description: How many seats it has.
                               type: integer
+                            cause:
+                              description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                              type: string
+                            data:
+                              description: What else it tells the players.
+                            launch:
+                              description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                              type: string
+                            owner_cause:
+                              description: "Why the owner has changed last: created, left, disconnected or given."
+                              type: string
+                            phase:
+                              description: open, ready (the ready check runs), countdown, allocating or in_game
+                              type: string
                             seats:
                               description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                               items:
@@ -4157,9 +4765,18 @@ paths:
                                   number:
                                     description: Seats are numbered in the order in which they were given. No number is given twice.
                                     type: integer
+                                  owner:
+                                    description: Its user owns the lobby.
+                                    type: boolean
+                                  ready:
+                                    description: Its user is ready to play.
+                                    type: boolean
                                   state:
                                     description: taken
                                     type: string
+                                  successor:
+                                    description: Its place among those whom the owner has named, from 1.
+                                    type: integer
                                   until:
                                     description: "When it is freed, unless something happens before; absent: never."
                                     type: integer
@@ -4171,6 +4788,12 @@ paths:
                                   - state
                                 type: object
                               type: array
+                            term:
+                              description: Counts its owners.
+                              type: integer
+                            until:
+                              description: When ready, countdown and allocating end.
+                              type: integer
                           required:
                             - capacity
                           type: object
@@ -4200,9 +4823,18 @@ paths:
                                   number:
                                     description: Seats are numbered in the order in which they were given. No number is given twice.
                                     type: integer
+                                  owner:
+                                    description: Its user owns the lobby.
+                                    type: boolean
+                                  ready:
+                                    description: Its user is ready to play.
+                                    type: boolean
                                   state:
                                     description: taken
                                     type: string
+                                  successor:
+                                    description: Its place among those whom the owner has named, from 1.
+                                    type: integer
                                   until:
                                     description: "When it is freed, unless something happens before; absent: never."
                                     type: integer
@@ -5108,6 +5740,45 @@ paths:
                                   capacity:
                                     description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
                                     type: integer
+                                  check_ms:
+                                    description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                                    type: integer
+                                  countdown_ms:
+                                    description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                                    type: integer
+                                  empty_ms:
+                                    description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                                    type: integer
+                                  game_grace_ms:
+                                    description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                                    type: integer
+                                  grace_ms:
+                                    description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                                    type: integer
+                                  launch_ms:
+                                    description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                                    type: integer
+                                  lease_ms:
+                                    description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                                    type: integer
+                                  min_ready:
+                                    description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                                    type: integer
+                                  owner:
+                                    description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                                    type: string
+                                  owner_ms:
+                                    description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                                    type: integer
+                                  server:
+                                    description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                                    type: string
+                                  start:
+                                    description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                                    type: string
+                                  unready_ms:
+                                    description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+                                    type: integer
                                 type: object
                               max_members:
                                 description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
@@ -5149,9 +5820,32 @@ paths:
                         additionalProperties: true
                         description: "Not a message: the lobby stands like this from now on."
                         properties:
+                          address:
+                            description: Where the game server is.
+                            type: string
+                          backfill:
+                            description: How many more players may join the game.
+                            type: integer
+                          by:
+                            description: "With unready: the number of the seat by which there were too few."
+                            type: integer
                           capacity:
                             description: How many seats it has.
                             type: integer
+                          cause:
+                            description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                            type: string
+                          data:
+                            description: What else it tells the players.
+                          launch:
+                            description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                            type: string
+                          owner_cause:
+                            description: "Why the owner has changed last: created, left, disconnected or given."
+                            type: string
+                          phase:
+                            description: open, ready (the ready check runs), countdown, allocating or in_game
+                            type: string
                           seats:
                             description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                             items:
@@ -5161,9 +5855,18 @@ paths:
                                 number:
                                   description: Seats are numbered in the order in which they were given. No number is given twice.
                                   type: integer
+                                owner:
+                                  description: Its user owns the lobby.
+                                  type: boolean
+                                ready:
+                                  description: Its user is ready to play.
+                                  type: boolean
                                 state:
                                   description: taken
                                   type: string
+                                successor:
+                                  description: Its place among those whom the owner has named, from 1.
+                                  type: integer
                                 until:
                                   description: "When it is freed, unless something happens before; absent: never."
                                   type: integer
@@ -5175,6 +5878,12 @@ paths:
                                 - state
                               type: object
                             type: array
+                          term:
+                            description: Counts its owners.
+                            type: integer
+                          until:
+                            description: When ready, countdown and allocating end.
+                            type: integer
                         required:
                           - capacity
                         type: object
@@ -5204,9 +5913,18 @@ paths:
                                 number:
                                   description: Seats are numbered in the order in which they were given. No number is given twice.
                                   type: integer
+                                owner:
+                                  description: Its user owns the lobby.
+                                  type: boolean
+                                ready:
+                                  description: Its user is ready to play.
+                                  type: boolean
                                 state:
                                   description: taken
                                   type: string
+                                successor:
+                                  description: Its place among those whom the owner has named, from 1.
+                                  type: integer
                                 until:
                                   description: "When it is freed, unless something happens before; absent: never."
                                   type: integer
@@ -6094,6 +6812,45 @@ paths:
                                         capacity:
                                           description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
                                           type: integer
+                                        check_ms:
+                                          description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                                          type: integer
+                                        countdown_ms:
+                                          description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                                          type: integer
+                                        empty_ms:
+                                          description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                                          type: integer
+                                        game_grace_ms:
+                                          description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                                          type: integer
+                                        grace_ms:
+                                          description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                                          type: integer
+                                        launch_ms:
+                                          description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                                          type: integer
+                                        lease_ms:
+                                          description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                                          type: integer
+                                        min_ready:
+                                          description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                                          type: integer
+                                        owner:
+                                          description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                                          type: string
+                                        owner_ms:
+                                          description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                                          type: integer
+                                        server:
+                                          description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                                          type: string
+                                        start:
+                                          description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                                          type: string
+                                        unready_ms:
+                                          description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+                                          type: integer
                                       type: object
                                     max_members:
                                       description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
@@ -6135,9 +6892,32 @@ paths:
                               additionalProperties: true
                               description: "Not a message: the lobby stands like this from now on."
                               properties:
+                                address:
+                                  description: Where the game server is.
+                                  type: string
+                                backfill:
+                                  description: How many more players may join the game.
+                                  type: integer
+                                by:
+                                  description: "With unready: the number of the seat by which there were too few."
+                                  type: integer
                                 capacity:
                                   description: How many seats it has.
                                   type: integer
+                                cause:
+                                  description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+                                  type: string
+                                data:
+                                  description: What else it tells the players.
+                                launch:
+                                  description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+                                  type: string
+                                owner_cause:
+                                  description: "Why the owner has changed last: created, left, disconnected or given."
+                                  type: string
+                                phase:
+                                  description: open, ready (the ready check runs), countdown, allocating or in_game
+                                  type: string
                                 seats:
                                   description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
                                   items:
@@ -6147,9 +6927,18 @@ paths:
                                       number:
                                         description: Seats are numbered in the order in which they were given. No number is given twice.
                                         type: integer
+                                      owner:
+                                        description: Its user owns the lobby.
+                                        type: boolean
+                                      ready:
+                                        description: Its user is ready to play.
+                                        type: boolean
                                       state:
                                         description: taken
                                         type: string
+                                      successor:
+                                        description: Its place among those whom the owner has named, from 1.
+                                        type: integer
                                       until:
                                         description: "When it is freed, unless something happens before; absent: never."
                                         type: integer
@@ -6161,6 +6950,12 @@ paths:
                                       - state
                                     type: object
                                   type: array
+                                term:
+                                  description: Counts its owners.
+                                  type: integer
+                                until:
+                                  description: When ready, countdown and allocating end.
+                                  type: integer
                               required:
                                 - capacity
                               type: object
@@ -6190,9 +6985,18 @@ paths:
                                       number:
                                         description: Seats are numbered in the order in which they were given. No number is given twice.
                                         type: integer
+                                      owner:
+                                        description: Its user owns the lobby.
+                                        type: boolean
+                                      ready:
+                                        description: Its user is ready to play.
+                                        type: boolean
                                       state:
                                         description: taken
                                         type: string
+                                      successor:
+                                        description: Its place among those whom the owner has named, from 1.
+                                        type: integer
                                       until:
                                         description: "When it is freed, unless something happens before; absent: never."
                                         type: integer

@@ -1,0 +1,47 @@
+package request
+
+import (
+	"cmp"
+
+	"muster/clients/wire"
+)
+
+// The commands by which a lobby gets ready, and is handed to a game server.
+
+// lifeSettings says what is wrong with a lobby's times and policies.
+func lifeSettings(m *wire.LobbySettings) *Fault {
+	if m == nil {
+		return nil
+	}
+	if m.GetMinReady() > wire.MaxSeats {
+		return Bad("min_ready: want at most %d", wire.MaxSeats)
+	}
+	return cmp.Or(
+		timeOrNoEnd(m.GraceMs, 900_000).In("grace_ms"),
+		timeOrNoEnd(m.GameGraceMs, 3_600_000).In("game_grace_ms"),
+		timeOrNoEnd(m.EmptyMs, 7*86_400_000).In("empty_ms"),
+		timeBetween(m.UnreadyMs, 2000, 30_000).In("unready_ms"),
+		timeBetween(m.OwnerMs, 0, 120_000).In("owner_ms"),
+		timeBetween(m.CheckMs, 5000, 120_000).In("check_ms"),
+		timeBetween(m.CountdownMs, 0, 60_000).In("countdown_ms"),
+		timeBetween(m.LaunchMs, 5000, 300_000).In("launch_ms"),
+		timeBetween(m.LeaseMs, 5000, 300_000).In("lease_ms"),
+		oneOf(m.Owner, "oldest", "manual", "none", "server").In("owner"),
+		oneOf(m.Start, "owner", "ready").In("start"),
+		oneOf(m.Server, "hook", "owner", "none").In("server"),
+	)
+}
+
+func timeBetween(ms *uint64, least, most uint64) *Fault {
+	if ms != nil && (*ms < least || *ms > most) {
+		return Bad("want %d to %d", least, most)
+	}
+	return nil
+}
+
+func timeOrNoEnd(ms *uint64, most uint64) *Fault {
+	if ms != nil && *ms > most && *ms != wire.NoEnd {
+		return Bad("want 0 to %d, or %d for no end", most, wire.NoEnd)
+	}
+	return nil
+}
