@@ -160,6 +160,7 @@ func (srv *server) next(answer string) (*peer, *wire.Connect) {
 		srv.t.Fatalf("got %v, want connect", cmd)
 	}
 	p.send(`{"id":%d,"connect":{"session_id":"s1","user":"me","node":"n1","ping_ms":20000%s}}`, cmd.GetId(), answer)
+	synctest.Wait() // what the test does while the client still catches up would be said twice, in some runs
 	return p, cmd.GetConnect()
 }
 
