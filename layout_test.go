@@ -97,7 +97,10 @@ var rules = map[string]rule{
 	"clients/js": {},
 	"clients/go": {
 		module:     []string{"clients/wire"},
-		thirdParty: []string{"github.com/coder/websocket", "github.com/google/uuid"},
+		thirdParty: []string{
+			"github.com/coder/websocket", "github.com/google/uuid", "github.com/evanphx/json-patch",
+			"google.golang.org/protobuf",
+		},
 	},
 	"node/config":   {},
 	"docs/examples": {module: []string{"docs/examples"}},

@@ -34,6 +34,8 @@ type Client struct {
 	attempt       uint64
 	token         string
 	rooms         map[string]*Room
+	lobbies       map[string]*Lobby // the latest of each room
+	listeners     map[*func(*wire.Push)]struct{}
 	sending       map[string]*Sending // the last of each room
 	inactive      bool
 	active        time.Time     // the user's last input
@@ -72,6 +74,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	c.device = o.DeviceID
+	c.lobbies, c.listeners = map[string]*Lobby{}, map[*func(*wire.Push)]struct{}{}
 	c.view = newView(c.closed)
 	c.view.follows = o.Contacts
 	c.view.watch(o.Watch)

@@ -241,6 +241,11 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 	c.mu.Lock()
 	current := c.socket == s
 	room := c.rooms[push.GetRoom().GetRoom()]
+	for hear := range c.listeners {
+		if current {
+			(*hear)(push)
+		}
+	}
 	c.mu.Unlock()
 	if r := push.GetSessionRevoked(); r != nil {
 		c.o.Logger.Warn("muster: the session was revoked", "reason", r.GetReason())

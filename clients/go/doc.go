@@ -26,6 +26,9 @@
 // back, and [Client.Send] or [Client.Post] write. The [ConversationList] has those that the user belongs to, with what is
 // unread, and hears what is said there.
 //
+// A [Lobby] is such a room with seats. [Client.CreateLobby] and [Client.JoinLobby] give one whose state is kept up to
+// date until the user has no seat any more.
+//
 // A Client ends by [Client.Bye], [Client.Close] or an error that trying again cannot
 // mend; then [Client.Done] is closed and [Client.Err] says why. All methods may be called from
 // several goroutines.
@@ -42,6 +45,7 @@
 //	list.go, conversations.go          a user's list of them, kept up to date, or asked for once
 //	hear.go, members.go                what is said in all of them; who belongs to one
 //	chat.go, receipts.go               reactions, messages that grow or wait; delivered and read
+//	lobby.go, lobby_*.go               lobbies: following one; its state, its calls, ways into one
 //	pace.go, wake.go                   the server's rate; sleep and changes of the network
 //	claims.go, feed.go, callbacks.go   claims to set again; changes that wait to be read; callbacks
 package muster

@@ -26,6 +26,8 @@ type Error struct {
 	Retryable  bool   // the same request may succeed later
 	RetryAfter time.Duration
 	Users      []string // of Block and Watch: whom this is about; for all others it was done. nil: for none
+	// Data is JSON. Of CONFLICT: the room as it is; of FULL: how many wait; of ELSEWHERE: where the seat is.
+	Data string
 }
 
 func (e *Error) Error() string {
@@ -41,7 +43,7 @@ func (e *Error) Is(target error) bool {
 func refusal(e *wire.Error) *Error {
 	return &Error{
 		Code: wire.Code(e.GetCode()), Name: e.GetName(), Message: e.GetMessage(), Retryable: e.GetRetryable(),
-		RetryAfter: millis(e.GetRetryAfterMs()), Users: e.GetUsers(),
+		RetryAfter: millis(e.GetRetryAfterMs()), Users: e.GetUsers(), Data: e.GetData(),
 	}
 }
 

@@ -109,7 +109,7 @@ func (c *Client) SetRoom(ctx context.Context, m *RoomSet) (state *RoomState, err
 			return nil, fmt.Errorf("muster: the document: %s", why)
 		}
 	}
-	m = &RoomSet{Room: m.Room, Settings: m.Settings, Document: m.Document, IfVer: m.IfVer, ClientId: m.ClientId}
+	m = overlay(new(RoomSet), m)
 	cmd := &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}}
 	_, err = c.once(ctx, &m.ClientId, cmd, func(r *wire.Reply) { state = r.GetRoomSet() })
 	return state, err

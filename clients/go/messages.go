@@ -42,6 +42,8 @@ type RoomMessage struct {
 	Reacted   map[uint64][]Reaction // no message: those at these offsets have these reactions now
 	Text      string                // what has grown so far; the entry with Edits that ends it has all
 	Open      bool                  // it still grows
+
+	entry *wire.RoomMessage
 }
 
 func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
@@ -50,7 +52,7 @@ func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 		ReplyTo:  m.ReplyTo,
 		Mentions: m.Mentions, Preview: m.Preview, Edited: instant(m.EditedAt), Deleted: m.Deleted, Edits: m.Edits,
 		Asks: m.Asks, Changed: m.RoomChange != nil,
-		Replies: int(m.Replies), Reactions: reactions(m.Reactions), Text: m.Text, Open: m.Open,
+		Replies: int(m.Replies), Reactions: reactions(m.Reactions), Text: m.Text, Open: m.Open, entry: m,
 	}
 	for _, r := range m.Reacted {
 		if out.Reacted == nil {

@@ -77,11 +77,25 @@ func (c *Client) once(ctx context.Context, id *string, cmd *wire.Command, done f
 
 // persist sends a command, which may safely come twice, again and again until its outcome is known.
 func (c *Client) persist(ctx context.Context, cmd *wire.Command, done func(*wire.Reply)) error {
+	return c.retry(ctx, func(ctx context.Context) error {
+		var reply *wire.Reply
+		err := c.call(ctx, cmd, func(r *wire.Reply) bool { reply = r; return true })
+		if err == nil { // else reply may yet be written
+			done(reply)
+		}
+		return err
+	})
+}
+
+// retry makes one attempt after the other, each of which may span several sockets, until the outcome is known.
+func (c *Client) retry(ctx context.Context, attempt func(context.Context) error) error {
 	for n := 0; ; n++ {
 		if _, err := c.live(ctx); err != nil {
 			return err
 		}
-		err := c.tryOnce(ctx, cmd, done)
+		limited, cancel := context.WithTimeout(ctx, publishPatience)
+		err := attempt(limited)
+		cancel()
 		if !again(ctx, err) {
 			return err
 		}
@@ -90,18 +104,6 @@ func (c *Client) persist(ctx context.Context, cmd *wire.Command, done func(*wire
 			return errors.Join(ctx.Err(), err)
 		}
 	}
-}
-
-// tryOnce makes one attempt, which may span several sockets.
-func (c *Client) tryOnce(ctx context.Context, cmd *wire.Command, done func(*wire.Reply)) error {
-	ctx, cancel := context.WithTimeout(ctx, publishPatience)
-	defer cancel()
-	var reply *wire.Reply
-	err := c.call(ctx, cmd, func(r *wire.Reply) bool { reply = r; return true })
-	if err == nil { // else reply may yet be written
-		done(reply)
-	}
-	return err
 }
 
 // again tells whether a publish that ended with err should be repeated.

@@ -357,6 +357,13 @@ func (c *Client) Room(name string) *Room {
 // LeaveRoom leaves a room.
 func (c *Client) LeaveRoom(ctx context.Context, name string) error {
 	c.mu.Lock()
+	c.forgetRoom(name)
+	c.mu.Unlock()
+	return c.call(ctx, leaveCommand(name), complete)
+}
+
+// forgetRoom ends a Room. c.mu is held.
+func (c *Client) forgetRoom(name string) {
 	if r := c.rooms[name]; r != nil {
 		r.mu.Lock()
 		r.left = true
@@ -364,8 +371,6 @@ func (c *Client) LeaveRoom(ctx context.Context, name string) error {
 		r.tail.miss()
 		delete(c.rooms, name)
 	}
-	c.mu.Unlock()
-	return c.call(ctx, leaveCommand(name), complete)
 }
 
 // ListRoom lists a room's occupants without entering it, and how many there are in all. Of a large room

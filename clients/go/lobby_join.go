@@ -1,0 +1,108 @@
+package muster
+
+import (
+	"context"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// Ways into a lobby, in the words of the protocol. The client makes the ClientId.
+type (
+	NewLobby = wire.RoomCreate
+	Join     = wire.RoomJoin
+)
+
+// CreateLobby makes a lobby, in which this user has the first seat. It is made once, whatever fails.
+func (c *Client) CreateLobby(ctx context.Context, m *NewLobby) (*Lobby, error) {
+	m = overlay(&NewLobby{Settings: &RoomSettings{Lobby: &LobbySettings{}}}, m)
+	cmd := &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}}
+	state, entered, err := c.seat(ctx, &m.ClientId, cmd, (*wire.Reply).GetRoomCreate)
+	if err != nil {
+		return nil, err
+	}
+	return c.follow(ctx, state, entered)
+}
+
+// askEvery is how often somebody who waits asks whether its turn has come, in case that it was not told.
+const askEvery = 4 * time.Second
+
+// JoinLobby takes a seat, or goes back to the one that the user has. What an outage causes is tried again: an *Error
+// is the lobby's own answer, such as FULL. With Wait, or where the host is asked, it returns when the user is let in.
+//
+// If ctx ends first the user may have a seat, or keeps its place in the line: QuitRoom gives up both.
+func (c *Client) JoinLobby(ctx context.Context, m *Join) (*Lobby, error) {
+	told := make(latest[bool], 1)
+	defer c.listen(func(p *wire.Push) {
+		if p.Outbox != nil {
+			told.put(true)
+		}
+	})()
+	for {
+		m := overlay(new(Join), m)
+		cmd := &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}}
+		switch state, entered, err := c.seat(ctx, &m.ClientId, cmd, (*wire.Reply).GetRoomJoin); {
+		case err != nil:
+			return nil, err
+		case state.Lobby != nil:
+			return c.follow(ctx, state, entered)
+		case state.Role != "":
+			return nil, refusal(wire.CodeBadRequest.Error(state.Room+" is no lobby; the user is a member now", 0))
+		case !state.Asking: // the answer to a repetition, when the seat is gone again
+			return nil, &Departure{}
+		}
+		if _, err := told.next(ctx, c, nil, time.After(askEvery)); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// seat sends a command that takes a seat. That enters the lobby, on the socket returned if it is still the client's.
+func (c *Client) seat(
+	ctx context.Context, id *string, cmd *wire.Command, of func(*wire.Reply) *RoomState,
+) (state *RoomState, entered *socket, err error) {
+	c.input()
+	if entered, err = c.live(ctx); err == nil {
+		_, err = c.once(ctx, id, cmd, func(r *wire.Reply) { state = overlay(new(RoomState), of(r)) })
+	}
+	return state, nil, err
+}
+
+// listen shows hear each push, until stop is called. It is called with c.mu held, and must not wait.
+func (c *Client) listen(hear func(*wire.Push)) (stop func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.listeners[&hear] = struct{}{}
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		delete(c.listeners, &hear)
+	}
+}
+
+// latest has room for one value, the last that was put.
+type latest[T any] chan T
+
+func (l latest[T]) put(v T) {
+	for {
+		select {
+		case l <- v:
+			return
+		case <-l:
+		}
+	}
+}
+
+// next waits for a value. It is the zero one if the socket was lost first, or the time is over.
+func (l latest[T]) next(ctx context.Context, c *Client, lost <-chan struct{}, over <-chan time.Time) (v T, _ error) {
+	select {
+	case v = <-l:
+	case <-lost:
+	case <-over:
+	case <-ctx.Done():
+		return v, ctx.Err()
+	case <-c.closed:
+		return v, c.Err()
+	}
+	return v, nil
+}

@@ -1,0 +1,108 @@
+package muster
+
+import (
+	"cmp"
+	"slices"
+
+	jsonpatch "github.com/evanphx/json-patch/v5"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"muster/clients/wire"
+)
+
+// Of lobbies, in the words of the protocol.
+type (
+	LobbySettings = wire.LobbySettings
+	Seat          = wire.Seat
+)
+
+// LobbyState is a lobby at one entry of its log, Head. Its status and seats are in Lobby. Of the document it has the
+// parts public and members. Do not change it: it shares its parts with the next one.
+type LobbyState struct{ *RoomState }
+
+// Seat is that of a user; nil if it has none.
+func (s LobbyState) Seat(user string) *Seat {
+	seats := s.GetLobby().GetSeats()
+	if i := slices.IndexFunc(seats, func(seat *Seat) bool { return seat.User == user }); i >= 0 {
+		return seats[i]
+	}
+	return nil
+}
+
+// after is the lobby with the next entry of its log, as user sees it. Vectors: clients/testdata/lobby.
+func (s LobbyState) after(m *wire.RoomMessage, user string) LobbyState {
+	next := overlay(new(RoomState), s.RoomState)
+	next.Head, next.Count = m.Offset, max(m.Count, s.Count)
+	next.Lobby = overlay(new(wire.Lobby), cmp.Or(m.Lobby, s.Lobby))
+	next.Lobby.Seats = s.GetLobby().GetSeats()
+	for _, c := range m.Members {
+		next.Lobby.Seats = reseat(next.Lobby.Seats, c)
+		if c.User == user {
+			next.Role, next.MutedUntil = c.Role, c.MutedUntil
+		}
+	}
+	if len(m.Members) > 0 {
+		next.Members = countMembers(next.Lobby.Seats)
+	}
+	if c := m.RoomChange; c != nil {
+		next.Ver = m.Offset
+		next.Settings = overlay(overlay(new(RoomSettings), s.Settings), c.Settings)
+		next.Document = patched(s.Document, c.Document)
+	}
+	return LobbyState{next}
+}
+
+// reseat is the seats with that of one user as it is now.
+func reseat(seats []*Seat, c *wire.MemberChange) []*Seat {
+	seats = slices.DeleteFunc(slices.Clone(seats), func(s *Seat) bool { return s.User == c.User })
+	if c.Seat == nil {
+		return seats
+	}
+	seat := overlay(new(Seat), c.Seat)
+	seat.User = c.User
+	at, _ := slices.BinarySearchFunc(seats, seat, func(a, b *Seat) int { return cmp.Compare(a.Number, b.Number) })
+	return slices.Insert(seats, at, seat)
+}
+
+// countMembers leaves out the seats that are only held for somebody.
+func countMembers(seats []*Seat) (n uint32) {
+	for _, s := range seats {
+		if s.State == "taken" || s.State == "disconnected" {
+			n++
+		}
+	}
+	return n
+}
+
+// overlay gives to what from has, also inside of the messages that both have. Only to itself is changed.
+func overlay[M proto.Message](to, from M) M {
+	into := to.ProtoReflect()
+	from.ProtoReflect().Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		if f.Message() != nil && f.Cardinality() != protoreflect.Repeated && into.Has(f) {
+			both := overlay(into.NewField(f).Message().Interface(), into.Get(f).Message().Interface())
+			v = protoreflect.ValueOfMessage(overlay(both, v.Message().Interface()).ProtoReflect())
+		}
+		into.Set(f, v)
+		return true
+	})
+	return to
+}
+
+// patched is the parts of a document that entries tell of, after a merge patch.
+func patched(d, by *RoomDocument) *RoomDocument {
+	part := func(is, patch string) string {
+		if patch == "" {
+			return is
+		}
+		now, err := jsonpatch.MergePatch([]byte(cmp.Or(is, "{}")), []byte(patch))
+		if err != nil { // the server has taken it
+			return is
+		}
+		return string(now)
+	}
+	if d == nil && by == nil {
+		return nil
+	}
+	return &RoomDocument{Public: part(d.GetPublic(), by.GetPublic()), Members: part(d.GetMembers(), by.GetMembers())}
+}
