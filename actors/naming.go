@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"muster/actors/link"
+	"muster/actors/presence"
 	"muster/actors/row"
 )
 
@@ -15,7 +16,7 @@ const maxNaming = 5000
 func (s *shardActor) askNaming(answer *link.Answer, app string, w *link.Naming) {
 	_, told, err := s.node.store.Get(s.shard, row.NamesToldKey())
 	s.must(err)
-	if told {
+	if told && !s.untold {
 		return
 	}
 	span, left, found := row.Users(app, w.GetAfter()), maxNaming, ""
@@ -58,4 +59,14 @@ func (s *shardActor) markNamesTold() {
 	case !empty && told && s.node.cfg.Records() == 1:
 		s.obsolete = append(s.obsolete, Write{Key: row.NamesToldKey()})
 	}
+}
+
+// notedUntold is for a transfer that has met a limit. If it was to tell a user that it is named, nothing is taken back:
+// from now on erasures look through this shard.
+func (s *shardActor) notedUntold(t *transfer) bool {
+	if h, ok := t.stored.What.(presence.Handshake); !ok || h.Stanza != presence.StanzaNamed {
+		return false
+	}
+	s.untold, s.obsolete = true, append(s.obsolete, Write{Key: row.NamesToldKey()})
+	return true
 }

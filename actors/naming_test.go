@@ -77,17 +77,23 @@ func TestEraseReachesOldRows(t *testing.T) {
 		if len(all) != len(others) {
 			t.Errorf("ann is named by %v", all)
 		}
-		e.code(e.act("ann", &link.Act{What: &link.Act_Erase{Erase: true}, Naming: all}))
-		pass(5 * time.Minute)
-		for shard := range d.shards {
-			_ = d.Scan(uint32(shard), []byte{0}, []byte{0xff}, func(k, v []byte) bool {
-				if text := strings.ReplaceAll(string(k)+string(v), "anna", ""); strings.Contains(text, "ann") {
-					t.Errorf("left: %q: %q", k, v)
-				}
-				return true
-			})
-		}
+		e.eraseAnn(t, d)
 	})
+}
+
+// eraseAnn erases her as the API does, and wants no row to have her name afterwards.
+func (e *testEdge) eraseAnn(t *testing.T, d *disk) {
+	all, _ := e.whoNames("ann")
+	e.code(e.act("ann", &link.Act{What: &link.Act_Erase{Erase: true}, Naming: all}))
+	pass(5 * time.Minute)
+	for shard := range d.shards {
+		_ = d.Scan(uint32(shard), []byte{0}, []byte{0xff}, func(k, v []byte) bool {
+			if text := strings.ReplaceAll(string(k)+string(v), "anna", ""); strings.Contains(text, "ann") {
+				t.Errorf("left: %q: %q", k, v)
+			}
+			return true
+		})
+	}
 }
 
 // The question is answered in parts, each of whole users, and not at all by a shard that has always told who is named.
@@ -123,5 +129,32 @@ func TestWhoNamesAfterAnOlderCore(t *testing.T) {
 		if all, _ := c.edges[0].whoNames("ann"); len(all) != len(namesAnn()) {
 			t.Errorf("ann is named by %v", all)
 		}
+	})
+}
+
+// A user remembers only so many who name it. An erasure finds the others, also after their shards have moved.
+func TestEraseReachesMoreThanAreRemembered(t *testing.T) {
+	pc := presence.DefaultConfig()
+	pc.NamedBy = 2
+	onDisk(t, 1, Config{Presence: &pc}, func(c *cluster, d *disk) {
+		e, fans := c.edges[0], []string{"bob", "cid", "dee", "eve", "fay"}
+		only := &link.Rule{Field: uint32(presence.FieldState), Rule: uint32(presence.Only), Users: []string{"ann"}}
+		pass(5 * time.Second)
+		for _, fan := range fans {
+			rules := &link.Act_Audience{Audience: &link.Audience{Rules: []*link.Rule{only}}}
+			if code := e.code(e.act(fan, &link.Act{What: rules})); code != link.Code_OK {
+				t.Fatalf("%s names Ann: %v", fan, code)
+			}
+			pass(100 * time.Millisecond)
+		}
+		if all, _ := e.whoNames("ann"); !slices.Contains(all, "fay") {
+			t.Errorf("at once Ann is named by %v", all)
+		}
+		pass(5 * time.Second)
+		for _, fan := range fans {
+			d.lose(shardOf(fan), true)
+		}
+		pass(5 * time.Second)
+		e.eraseAnn(t, d)
 	})
 }

@@ -69,6 +69,7 @@ type proposals struct {
 	bytes           int64      // of commands in flight
 	full            bool       // the store has no room
 	obsolete        []Write    // rows that are no longer needed, and others that nobody waits for, for the next flush
+	untold          bool       // the mark of markNamesTold is among them, or was
 	reads           []heldRead // in the order of their proposals
 	durable         uint64     // proposals up to it are committed
 	index           uint64     // of the last commit in the log

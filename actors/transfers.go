@@ -123,12 +123,12 @@ func (s *shardActor) takeOutcome(m *link.TransferDone, now time.Time) {
 		t.wait, t.next = 0, now
 		return
 	}
-	limit := m.GetCode() == link.Code_LIMIT
+	limit := m.GetCode() == link.Code_LIMIT && !s.notedUntold(t)
 	if limit && !s.canRefuse(t, now) {
 		t.wait, t.next = 0, now
 		return
 	}
-	if m.GetCode() != link.Code_OK && !limit {
+	if m.GetCode() != link.Code_OK && m.GetCode() != link.Code_LIMIT {
 		s.node.cfg.Logger.Warn("transfer refused", "shard", s.shard, "to", t.shard, "code", m.GetCode())
 	}
 	delete(s.transfers.open, t.seq)

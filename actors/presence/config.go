@@ -38,7 +38,7 @@ type Config struct {
 	Requests    int           // of others, that the user has not answered; 1000
 	Waiters     int           // who wait for the user to come online; 1000
 	BlockedBy   int           // who have blocked the user; 50,000
-	NamedBy     int           // who name the user, so that an erasure reaches them; 50,000
+	NamedBy     int           // who name the user, and whom an erasure need not look for; 50,000
 
 	OutboxTTL time.Duration // of entries that name none; 7 d [10 s–30 d]
 	Events    bool          // make Event records

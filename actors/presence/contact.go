@@ -156,8 +156,8 @@ func (u *User) stanza(from string, in Handshake, out *Output) Reply {
 			r.react(heardUnsubscribed)
 		}
 	case StanzaNamed:
-		if r.bits |= RelationNamed; u.relations().count(RelationNamed) >= u.cfg.NamedBy {
-			return Reply{} // an erasure will not reach the other, and that is all
+		if r.bits |= RelationNamed; r != was && u.relations().count(RelationNamed) >= u.cfg.NamedBy {
+			return Reply{Code: Limit, Message: "named"} // so an erasure has to look for the other
 		}
 	case StanzaUnnamed:
 		r.bits &^= RelationNamed

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -40,6 +41,29 @@ func TestEraseAsksWhoNames(t *testing.T) {
 	}
 	if slices.ContainsFunc(core.sent, func(up *link.Up) bool { return up.GetAct() != nil }) {
 		t.Error("erased, though a shard did not answer")
+	}
+}
+
+func TestEraseTellsManyInParts(t *testing.T) {
+	core := newFake(t)
+	many := make([]*link.ContactRow, 2*namingAtOnce+1)
+	for i := range many {
+		many[i] = &link.ContactRow{User: fmt.Sprint("u", i)}
+	}
+	a := newAPI(t, callerFunc(func(ctx context.Context, up *link.Up) (*link.Down, error) {
+		if up.GetAsk().GetNaming() != nil && up.Shard == 3 {
+			return &link.Down{Body: &link.Down_Answer{Answer: &link.Answer{Contacts: many}}}, nil
+		}
+		return core.Call(ctx, up)
+	}))
+	w, parts := do(a, newRequest("DELETE", "/v1/users/alice", "")), []int{}
+	for _, up := range core.sent {
+		if up.GetAct().GetErase() {
+			parts = append(parts, len(up.GetAct().Naming))
+		}
+	}
+	if w.Code != http.StatusOK || !slices.Equal(parts, []int{namingAtOnce, namingAtOnce, 1}) {
+		t.Error(w.Code, w.Body, parts)
 	}
 }
 

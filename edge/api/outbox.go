@@ -61,13 +61,22 @@ type eraseRequest struct {
 	Messages string `query:"messages" enum:"keep,erase" default:"keep" doc:"What it has said in rooms that last: keep it without the name, or erase it"`
 }
 
+// namingAtOnce is how many others one erasure tells, so that it fits a proposal. It is repeated for the rest.
+const namingAtOnce = 10_000
+
 func (a *API) erase(ctx context.Context, in *eraseRequest) (empty, error) {
 	mixed := !a.cfg.AnyUser() // a core of the first release may be given a shard at any time
 	naming, unknown, err := a.naming(ctx, in.ID)
 	if err != nil {
 		return empty{}, err
 	}
-	err = a.act(ctx, &link.Act{User: in.ID, What: &link.Act_Erase{Erase: true}, Naming: naming, Messages: in.Messages == "erase"})
+	for first := true; err == nil && (first || len(naming) > 0); first = false {
+		part := naming[:min(len(naming), namingAtOnce)]
+		naming = naming[len(part):]
+		err = a.act(ctx, &link.Act{
+			User: in.ID, What: &link.Act_Erase{Erase: true}, Naming: part, Messages: in.Messages == "erase",
+		})
+	}
 	if err == nil && (mixed || unknown) {
 		err = Fail(wire.CodeNotReady, request.Upgrading,
 			"the user is erased, but others may still name it in rules and grants: repeat this when all nodes are upgraded")
