@@ -176,6 +176,7 @@ func acted(m *link.Up, r chat.Reply) *link.Down {
 	}
 	out := &link.Acted{
 		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
+		Refused: r.Refused,
 	}
 	if r.Wire != nil {
 		out.Reply, _ = proto.Marshal(r.Wire) // its texts came as UTF-8

@@ -140,6 +140,11 @@ func TestMembersOfRooms(t *testing.T) {
 	if err := bob.QuitRoom(ctx, id); err != nil {
 		t.Error(err)
 	}
+	must(ann.SetRoom(ctx, &muster.RoomSet{Room: id, Settings: &muster.RoomSettings{MaxMembers: new(uint32(2))}}))
+	over := &muster.Error{}
+	if err := ann.AddMembers(ctx, id, "", "ivy", "eve"); !errors.As(err, &over) || fmt.Sprint(over.Users) != "[eve]" {
+		t.Errorf("two for one place: %v, of %v", err, over.Users)
+	}
 }
 
 // Whoever is in a room that ends reads nothing on, and nobody has it in a list any more.

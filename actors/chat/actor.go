@@ -90,6 +90,7 @@ type Reply struct {
 	Message string
 	WaitMs  int64 // with a refusal: the same may succeed then
 	Wire    *wire.Reply
+	Refused []string // users who have met the limit that Message names; for all others it is done
 }
 
 func refuse(code core.Code, format string, args ...any) Reply {

@@ -606,6 +606,7 @@ type Sent struct {
 	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
 	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`         // Unix ms
 	Digest        uint64                 `protobuf:"varint,3,opt,name=digest,proto3" json:"digest,omitempty"` // of what was said
+	Partly        bool                   `protobuf:"varint,4,opt,name=partly,proto3" json:"partly,omitempty"` // some of the users that it names have met a limit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -659,6 +660,13 @@ func (x *Sent) GetDigest() uint64 {
 		return x.Digest
 	}
 	return 0
+}
+
+func (x *Sent) GetPartly() bool {
+	if x != nil {
+		return x.Partly
+	}
+	return false
 }
 
 // Kept is how a user keeps a conversation.
@@ -1340,11 +1348,12 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x04skip\x18\a \x01(\x04R\x04skip\x12\x1d\n" +
 	"\n" +
 	"last_reply\x18\b \x01(\x04R\tlastReply\x12!\n" +
-	"\freply_before\x18\t \x01(\x04R\vreplyBefore\"F\n" +
+	"\freply_before\x18\t \x01(\x04R\vreplyBefore\"^\n" +
 	"\x04Sent\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +
-	"\x06digest\x18\x03 \x01(\x04R\x06digest\"Y\n" +
+	"\x06digest\x18\x03 \x01(\x04R\x06digest\x12\x16\n" +
+	"\x06partly\x18\x04 \x01(\bR\x06partly\"Y\n" +
 	"\x04Kept\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12;\n" +
 	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xd7\x02\n" +

@@ -148,11 +148,16 @@ func (s *step) leave(user string) []*wire.MemberChange {
 
 // fits says that there is no room for n more members, if so.
 func (s *step) fits(n int) Reply {
-	if most := int(cmp.Or(s.settings.GetMaxMembers(), MaxMembers)); n > 0 && int(s.head.Members)+n > most {
-		return refuse(core.Limit, "the room has at most %d members", most)
+	if n > s.vacant() {
+		return refuse(core.Limit, "the room has at most %d members", s.mostMembers())
 	}
 	return Reply{}
 }
+
+func (s *step) mostMembers() int { return int(cmp.Or(s.settings.GetMaxMembers(), MaxMembers)) }
+
+// vacant is how many more members the room takes.
+func (s *step) vacant() int { return max(s.mostMembers()-int(s.head.Members), 0) }
 
 func unique(users []string) []string { return slices.Compact(slices.Sorted(slices.Values(users))) }
 

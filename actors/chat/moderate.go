@@ -2,6 +2,7 @@ package chat
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"muster/actors/core"
@@ -14,7 +15,8 @@ func (s *step) unwilling(user string) bool {
 	return m.role() == NoRole && !m.Asking && slices.Contains(s.in.Unwilling, user)
 }
 
-// addMembers makes users members, or gives them another role. Nothing says why somebody was left out.
+// addMembers makes users members, or gives them another role. At the limit the first ones are taken. Nothing
+// says that somebody was unwilling.
 func (s *step) addMembers(m *wire.RoomAdd) Reply {
 	me := s.member(s.in.User)
 	if !s.made() || !s.may(me, Ordinary) {
@@ -39,16 +41,39 @@ func (s *step) addMembers(m *wire.RoomAdd) Reply {
 	case as != Owner && s.head.Owner != "" && slices.Contains(users, s.head.Owner) && !s.in.Backend:
 		return refuse(core.Denied, "make another member the owner instead")
 	}
-	if over := s.admit(slices.DeleteFunc(others, s.unwilling)); over.Code != core.OK {
+	others = s.newcomers(m.Users)
+	fit := others[:min(len(others), s.vacant())]
+	if over := s.admit(fit); over.Code != core.OK {
 		return over
 	}
-	users = slices.DeleteFunc(users, s.unwilling)
+	users = slices.DeleteFunc(users, func(user string) bool {
+		return s.member(user).role() == NoRole && !slices.Contains(fit, user)
+	})
 	var changes []*wire.MemberChange
 	if before := s.head.Owner; as == Owner && before != "" && len(users) == 1 && before != users[0] {
 		changes = s.become([]string{before}, Moderator, 0)
 	}
 	s.log(append(changes, s.become(users, as, 0)...))
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomAdd{RoomAdd: s.state()}}}
+	return s.added(others[len(fit):])
+}
+
+// newcomers are those of some users who are no members and are willing, each once and in their order.
+func (s *step) newcomers(users []string) (others []string) {
+	for _, user := range users {
+		if s.member(user).role() == NoRole && !s.unwilling(user) && !slices.Contains(others, user) {
+			others = append(others, user)
+		}
+	}
+	return others
+}
+
+// added answers an add that had no room for some.
+func (s *step) added(refused []string) Reply {
+	r := Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomAdd{RoomAdd: s.state()}}}
+	if len(refused) > 0 {
+		r.Refused, r.Message = refused, fmt.Sprintf("%d members", s.mostMembers())
+	}
+	return r
 }
 
 // moderates says why the caller cannot do something to some users.

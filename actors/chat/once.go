@@ -13,19 +13,19 @@ func (s *step) once() Reply {
 	case known && sent.Digest != s.in.Digest:
 		return reused()
 	case known:
-		return s.doneBefore()
+		return s.doneBefore(sent)
 	case idExpired(s.in.ID, s.now):
 		return expired()
 	}
 	r := s.command()
 	if r.Code == core.OK {
-		s.put(at, &Sent{At: s.now, Digest: s.in.Digest})
+		s.put(at, &Sent{At: s.now, Digest: s.in.Digest, Partly: len(r.Refused) > 0})
 	}
 	return r
 }
 
 // doneBefore answers with how things are now, if the caller may still know.
-func (s *step) doneBefore() Reply {
+func (s *step) doneBefore(sent *Sent) Reply {
 	state, r := s.get().Wire.GetRoomGet(), &wire.Reply{}
 	if state == nil {
 		return Reply{}
@@ -34,6 +34,9 @@ func (s *step) doneBefore() Reply {
 	case *wire.Command_RoomJoin:
 		r.Body = &wire.Reply_RoomJoin{RoomJoin: state}
 	case *wire.Command_RoomAdd:
+		if sent.Partly {
+			return s.added(s.newcomers(m.RoomAdd.Users))
+		}
 		r.Body = &wire.Reply_RoomAdd{RoomAdd: state}
 	case *wire.Command_RoomRemove:
 		r.Body = &wire.Reply_RoomRemove{RoomRemove: state}

@@ -198,6 +198,19 @@ func TestSettingsOfAKind(t *testing.T) {
 	w.do("zoe", `"room.join":{}`, "refused: the room has at most 2")
 }
 
+func TestAddTakesWhoFits(t *testing.T) {
+	w := roomWith(t, `"max_members":4`)
+	add := w.input("ann", `"room.add":{"users":["zoe","bob","ivy","zoe","eve","dee","cid"]}`)
+	add.Unwilling = []string{"ivy"}
+	copy(add.ID[:], idAt(w.now, "add"))
+	for range 2 { // the answer may be lost
+		if r := w.expect(add, `"members":4`).Reply; fmt.Sprint(r.Refused, r.Message) != "[dee cid]4 members" {
+			t.Errorf("left out: %v, for %q", r.Refused, r.Message)
+		}
+	}
+	w.do("ann", `"room.members":{}`, "zoe", "eve", "!dee", "!cid", "!ivy")
+}
+
 func TestSendSaysWhatWasRead(t *testing.T) {
 	w := roomWith(t, "")
 	w.do("ann", hi)

@@ -25,7 +25,7 @@ type Error struct {
 	Message    string // for developers
 	Retryable  bool   // the same request may succeed later
 	RetryAfter time.Duration
-	Users      []string // of Block and Watch: whom this is about; for all others it was done. nil: for none
+	Users      []string // of Block, Watch and AddMembers: whom this is about; for all others it was done
 	// Data is JSON. Of CONFLICT: the room as it is; of FULL: how many wait; of ELSEWHERE: where the seat is.
 	Data string
 }

@@ -719,7 +719,7 @@ export interface Error {
     retryable?: boolean;
     /** Wait at least so long. */
     retry_after_ms?: number;
-    /** Of block: the users whom this is about, and what was asked for all others is done. Absent: nothing was done. */
+    /** Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done. */
     users?: string[];
     /** Of CONFLICT: what there is now, as the command would have answered. */
     data?: unknown;
@@ -1163,7 +1163,7 @@ export interface RoomQuit {
     /** If given, as for send: it is done once, however late a copy of it comes. */
     client_id?: string;
 }
-/** RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out. */
+/** RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out. At max_members the first ones are added, and the error names the others. */
 export interface RoomAdd {
     room: string;
     /** At most 1,000. */

@@ -1965,7 +1965,7 @@ type Error struct {
 	Retryable bool `protobuf:"varint,4,opt,name=retryable,proto3" json:"retryable,omitempty"`
 	// Wait at least so long.
 	RetryAfterMs uint64 `protobuf:"varint,5,opt,name=retry_after_ms,json=retryAfterMs,proto3" json:"retry_after_ms,omitempty"`
-	// Of block: the users whom this is about, and what was asked for all others is done. Absent: nothing was done.
+	// Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done.
 	Users []string `protobuf:"bytes,6,rep,name=users,proto3" json:"users,omitempty"`
 	// Of CONFLICT: what there is now, as the command would have answered.
 	Data          string `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
@@ -5008,6 +5008,7 @@ func (x *RoomQuit) GetClientId() string {
 
 // RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban.
 // Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out.
+// At max_members the first ones are added, and the error names the others.
 type RoomAdd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`

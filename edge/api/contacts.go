@@ -345,14 +345,18 @@ func (a *API) setBlocks(ctx context.Context, in *relationRequest) (results, erro
 		if err != nil {
 			return results{}, err
 		}
-		acted := down.GetActed()
-		for i := range out {
-			if slices.Contains(acted.Refused, out[i].User) {
-				out[i].Error = Fail(wire.CodeLimitExceeded, 0, "over the limit of %s", acted.Message)
-			}
-		}
+		markRefused(out, down.GetActed())
 	}
 	return results{Results: out}, nil
+}
+
+// markRefused gives an error to the rows that have met a limit.
+func markRefused(rows []Result, acted *link.Acted) {
+	for i := range rows {
+		if slices.Contains(acted.GetRefused(), rows[i].User) {
+			rows[i].Error = Fail(wire.CodeLimitExceeded, 0, "over the limit of %s", acted.Message)
+		}
+	}
 }
 
 func (a *API) invalidateGraph(ctx context.Context, in *UserPath) (empty, error) {

@@ -223,7 +223,8 @@ func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Acted {
 		f.step(chat.RestoreList, "list of "+t.To.User, now, &chat.Input{From: a.Room, Told: t.What})
 	}
 	said, _ := proto.Marshal(out.Reply.Wire)
-	return &link.Acted{Code: link.Code(out.Reply.Code), Message: out.Reply.Message, Reply: said}
+	r := out.Reply
+	return &link.Acted{Code: link.Code(r.Code), Message: r.Message, Reply: said, Refused: r.Refused}
 }
 
 func (f *fakeCore) step(restore func(string, core.Rows, uint64) chat.Actor, id string, now time.Time, in *chat.Input) chat.Output {

@@ -89,3 +89,10 @@ func TestBadMemberSpoilsItsRowOnly(t *testing.T) {
 	call("POST", "/members", `{"users":[" x"]}`, "is no user's id")
 	call("POST", "/members", `{"users":["cat"]}`, `"members":3`)
 }
+
+func TestMembersWhoFitAreTaken(t *testing.T) {
+	call := inTeam(t)
+	call("POST", "", `{"settings":{"max_members":3}}`, "")
+	call("POST", "/members", `{"users":["dan","cat"]}`, `"results":[{"user":"dan"},{"user":"cat","error":{"code":106`)
+	call("GET", "", "", `"members":3`)
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"muster/clients/wire"
+	"muster/edge/request"
 )
 
 // Changes of the members of a room that lasts. Their users are a batch: a bad id spoils its row only.
@@ -98,9 +99,14 @@ func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err 
 	if m.Users, out.results, err = a.sift(in.Body.users); err != nil {
 		return out, err
 	}
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}})
-	out.room = r.GetRoomAdd()
-	return out, err
+	c := &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}}
+	down, err := a.do(ctx, request.Caller{User: in.User}, c)
+	if err != nil {
+		return out, err
+	}
+	markRefused(out.Results, down.GetActed())
+	out.room = request.Of(c).Answer(c, down).GetRoomAdd()
+	return out, nil
 }
 
 func (a *API) removeMembers(ctx context.Context, in *removeRequest) (out changed, err error) {

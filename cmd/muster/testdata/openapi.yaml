@@ -3793,7 +3793,7 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out.
+              description: RoomAdd makes users members, or gives members another role. Moderators add members, the owner gives roles. It ends a ban. Who does not want to be added by this user (a block, its audience rule add, too many conversations) is left out. At max_members the first ones are added, and the error names the others.
               properties:
                 client_id:
                   description: "If given, as for send: it is done once, however late a copy of it comes."
@@ -4561,7 +4561,7 @@ paths:
                         description: The same request may succeed later.
                         type: boolean
                       users:
-                        description: "Of block: the users whom this is about, and what was asked for all others is done. Absent: nothing was done."
+                        description: "Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done."
                         items:
                           type: string
                         type: array
