@@ -74,7 +74,7 @@ func (c changed) MarshalJSON() ([]byte, error) {
 
 // Schema implements huma.SchemaProvider.
 func (changed) Schema(r huma.Registry) *huma.Schema {
-	s := schemaOf(new(wire.RoomState), true)
+	s := schemaNamed(new(wire.RoomState)).schema(r)
 	maps.Copy(s.Properties, r.Schema(reflect.TypeFor[results](), false, "").Properties)
 	return s
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	_ "embed"
 	"encoding/json"
 	"slices"
@@ -28,7 +29,7 @@ type reply[T any, M spoken[T]] struct{ of M }
 func (r reply[T, M]) MarshalJSON() ([]byte, error) { return r.of.AppendJSON(nil), nil }
 
 // Schema implements huma.SchemaProvider.
-func (reply[T, M]) Schema(huma.Registry) *huma.Schema { return schemaOf(M(new(T)), true) }
+func (reply[T, M]) Schema(r huma.Registry) *huma.Schema { return component(r, nameOf(M(new(T)))) }
 
 // command is a message of the protocol as the body of a request: what clients send.
 type command[T any, M spoken[T]] struct{ of M }
@@ -64,7 +65,7 @@ func (m *messageSchema) lowerNames(to *jx.Encoder, from *jx.Decoder) error {
 }
 
 // Schema implements huma.SchemaProvider.
-func (command[T, M]) Schema(huma.Registry) *huma.Schema { return schemaOf(M(new(T)), false) }
+func (command[T, M]) Schema(huma.Registry) *huma.Schema { return schemaNamed(M(new(T))).schema(nil) }
 
 // inRoom is a command for the room in the path.
 type inRoom[T any, M spoken[T]] struct{ command[T, M] }
@@ -84,7 +85,7 @@ func (ofMessage[T, M]) Schema(huma.Registry) *huma.Schema {
 
 // schemaWithout is the schema of a command without what the path says. Its client_id may be left out.
 func schemaWithout(m proto.Message, path ...string) *huma.Schema {
-	s := schemaOf(m, false)
+	s := schemaNamed(m).schema(nil)
 	for _, name := range path {
 		delete(s.Properties, name)
 	}
@@ -113,32 +114,38 @@ var messageSchemas = sync.OnceValue(func() (all map[string]*messageSchema) {
 	return all
 })
 
-// schemaOf is the schema of a message. More may come with later versions of an answer, and nothing else goes into a
-// request.
-func schemaOf(m proto.Message, more bool) *huma.Schema {
-	return schemaNamed(m).schema(more)
-}
+func nameOf(m proto.Message) string { return string(m.ProtoReflect().Descriptor().Name()) }
 
-func schemaNamed(m proto.Message) *messageSchema {
-	return messageSchemas()[string(m.ProtoReflect().Descriptor().Name())]
-}
+func schemaNamed(m proto.Message) *messageSchema { return messageSchemas()[nameOf(m)] }
 
-func (m *messageSchema) schema(more bool) *huma.Schema {
-	if m.Message != "" {
-		s := messageSchemas()[m.Message].schema(more)
-		if m.Description != "" {
-			s.Description = m.Description
-		}
-		return s
+// component refers to a message of answers. It is described once, so that generated clients have one type for it.
+func component(r huma.Registry, message string) *huma.Schema {
+	name := "muster.v1." + message
+	if r.Map()[name] == nil {
+		r.Map()[name] = messageSchemas()[message].schema(r)
 	}
-	s := &huma.Schema{Type: m.Type, Description: m.Description, Enum: m.Enum, Required: slices.Clone(m.Required)}
+	return &huma.Schema{Ref: "#/components/schemas/" + name}
+}
+
+// schema is that of an answer if there is a registry, and else of a request. More may come with later versions of an
+// answer, and nothing else goes into a request.
+func (m *messageSchema) schema(answers huma.Registry) (s *huma.Schema) {
+	switch {
+	case m.Message == "":
+		s = &huma.Schema{Type: m.Type, Enum: m.Enum, Required: slices.Clone(m.Required)}
+	case answers != nil:
+		s = component(answers, m.Message)
+	default:
+		s = messageSchemas()[m.Message].schema(nil)
+	}
+	s.Description = cmp.Or(m.Description, s.Description)
 	if m.Items != nil {
-		s.Items = m.Items.schema(more)
+		s.Items = m.Items.schema(answers)
 	}
-	if m.Type == huma.TypeObject {
-		s.Properties, s.AdditionalProperties = map[string]*huma.Schema{}, more
+	if m.Message == "" && m.Type == huma.TypeObject {
+		s.Properties, s.AdditionalProperties = map[string]*huma.Schema{}, answers != nil
 		for name, p := range m.Properties {
-			s.Properties[name] = p.schema(more)
+			s.Properties[name] = p.schema(answers)
 		}
 	}
 	return s

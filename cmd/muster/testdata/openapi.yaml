@@ -1282,6 +1282,694 @@ components:
         - user
         - state
       type: object
+    muster.v1.AppendReply:
+      additionalProperties: true
+      properties:
+        length:
+          description: "How many bytes are stored for good: the at of the next piece."
+          type: integer
+      type: object
+    muster.v1.Conversation:
+      additionalProperties: true
+      description: "Conversation is a room that lasts, as one of its members sees it. In a push what is absent has not changed: there is epoch with all that comes from the room, or settings, or both."
+      properties:
+        acked:
+          description: "With ticks: how far the room knows that this user has got it. Say more by ack."
+          type: integer
+        at:
+          description: When something was said last, or the room was made.
+          type: integer
+        epoch:
+          description: "Of the log: see the room."
+          type: string
+        gone:
+          description: The user does not belong to it any more; nothing else is said then.
+          type: boolean
+        head:
+          description: The last offset of the log.
+          type: integer
+        large:
+          description: "It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every 5 s while something is said, and at once when their user is mentioned by name."
+          type: boolean
+        last:
+          $ref: "#/components/schemas/muster.v1.RoomMessage"
+          description: The last message, without its body.
+        mentions:
+          description: How many of them mention the user.
+          type: integer
+        read:
+          description: How far the user has read.
+          type: integer
+        room:
+          type: string
+        settings:
+          $ref: "#/components/schemas/muster.v1.ConversationSettings"
+          description: How the user keeps it.
+        ticks:
+          $ref: "#/components/schemas/muster.v1.Ticks"
+          description: Present if the room has receipts.
+        unread:
+          description: How many messages of others lie behind that.
+          type: integer
+        user:
+          description: The other user, if the room is one that two have for themselves.
+          type: string
+      required:
+        - room
+      type: object
+    muster.v1.ConversationSettings:
+      additionalProperties: true
+      description: ConversationSettings are how a user keeps a conversation, on all devices.
+      properties:
+        hidden:
+          description: The user does not want to see it in the list.
+          type: boolean
+        marked:
+          description: The user has marked it as unread.
+          type: boolean
+        muted_until:
+          description: Until when the user does not want to be disturbed by it.
+          type: integer
+      type: object
+    muster.v1.ConversationsReply:
+      additionalProperties: true
+      properties:
+        conversations:
+          items:
+            $ref: "#/components/schemas/muster.v1.Conversation"
+          type: array
+        more:
+          description: There are more after the last one.
+          type: boolean
+      type: object
+    muster.v1.Error:
+      additionalProperties: true
+      description: Error codes and names are append-only; docs/errors.md lists them.
+      properties:
+        code:
+          type: integer
+        data:
+          description: "Of CONFLICT: what there is now, as the command would have answered."
+        message:
+          description: For developers, not for users.
+          type: string
+        name:
+          description: The code's name, for people and for switches.
+          type: string
+        retry_after_ms:
+          description: Wait at least so long.
+          type: integer
+        retryable:
+          description: The same request may succeed later.
+          type: boolean
+        users:
+          description: "Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done."
+          items:
+            type: string
+          type: array
+      required:
+        - code
+        - name
+        - message
+      type: object
+    muster.v1.HistoryReply:
+      additionalProperties: true
+      description: HistoryReply has all messages of a range of the log, in order.
+      properties:
+        began:
+          description: "Where the epoch began: see the room."
+          type: integer
+        epoch:
+          description: "Of the log: see the room."
+          type: string
+        error:
+          $ref: "#/components/schemas/muster.v1.Error"
+          description: "Only inside HistoriesReply: why this room could not be read."
+        first:
+          description: "Where the log begins: older entries are not kept any more."
+          type: integer
+        from:
+          description: The range that is covered, both ends included; from is greater than to if there is nothing.
+          type: integer
+        head:
+          description: The last offset of the log.
+          type: integer
+        messages:
+          items:
+            $ref: "#/components/schemas/muster.v1.RoomMessage"
+          type: array
+        more:
+          description: There is more in the direction in which was asked.
+          type: boolean
+        room:
+          type: string
+        ticks:
+          $ref: "#/components/schemas/muster.v1.Ticks"
+          description: Present for a member of a room that has receipts.
+        to:
+          type: integer
+      required:
+        - room
+        - epoch
+        - from
+        - head
+      type: object
+    muster.v1.Lobby:
+      additionalProperties: true
+      description: Lobby is how a lobby stands.
+      properties:
+        address:
+          description: Where the game server is.
+          type: string
+        backfill:
+          description: How many more players may join the game.
+          type: integer
+        by:
+          description: "With unready: the number of the seat by which there were too few."
+          type: integer
+        capacity:
+          description: How many seats it has.
+          type: integer
+        cause:
+          description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+          type: string
+        data:
+          description: What else it tells the players.
+        launch:
+          description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
+          type: string
+        owner_cause:
+          description: "Why the owner has changed last: created, left, disconnected or given."
+          type: string
+        phase:
+          description: open, ready (the ready check runs), countdown, allocating or in_game
+          type: string
+        seats:
+          description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
+          items:
+            $ref: "#/components/schemas/muster.v1.Seat"
+          type: array
+        term:
+          description: Counts its owners.
+          type: integer
+        until:
+          description: When ready, countdown and allocating end.
+          type: integer
+      required:
+        - capacity
+      type: object
+    muster.v1.LobbySettings:
+      additionalProperties: true
+      description: LobbySettings are the rules of a lobby. What is absent stays as it is, or as it is by default.
+      properties:
+        capacity:
+          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+          type: integer
+        check_ms:
+          description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+          type: integer
+        countdown_ms:
+          description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+          type: integer
+        empty_ms:
+          description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+          type: integer
+        game_grace_ms:
+          description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+          type: integer
+        grace_ms:
+          description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+          type: integer
+        launch_ms:
+          description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+          type: integer
+        lease_ms:
+          description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+          type: integer
+        min_ready:
+          description: "How many players have to be ready; absent or 0: all. Spectators never count."
+          type: integer
+        owner:
+          description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+          type: string
+        owner_ms:
+          description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+          type: integer
+        server:
+          description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+          type: string
+        start:
+          description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+          type: string
+        unready_ms:
+          description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+          type: integer
+      type: object
+    muster.v1.MemberChange:
+      additionalProperties: true
+      description: MemberChange says what somebody is to a room from now on.
+      properties:
+        muted_until:
+          description: Until when it may not write.
+          type: integer
+        reason:
+          description: "Why it has no seat any more: left, kicked, banned or timeout."
+          type: string
+        role:
+          description: "member, moderator or owner; absent: no member any more"
+          enum:
+            - member
+            - moderator
+            - owner
+          type: string
+        seat:
+          $ref: "#/components/schemas/muster.v1.Seat"
+          description: "In a lobby: all of its seat from now on; absent: it has none."
+        user:
+          type: string
+      required:
+        - user
+      type: object
+    muster.v1.Reacted:
+      additionalProperties: true
+      description: Reacted is all reactions that a message has.
+      properties:
+        offset:
+          description: The message.
+          type: integer
+        reactions:
+          items:
+            $ref: "#/components/schemas/muster.v1.Reaction"
+          type: array
+        room:
+          description: Absent inside an entry.
+          type: string
+      required:
+        - offset
+      type: object
+    muster.v1.Reaction:
+      additionalProperties: true
+      description: Reaction is how many members have put one key on a message.
+      properties:
+        count:
+          type: integer
+        key:
+          type: string
+        mine:
+          description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
+          type: boolean
+      required:
+        - key
+        - count
+      type: object
+    muster.v1.ReceiptsReply:
+      additionalProperties: true
+      properties:
+        delivered:
+          description: Those who have got it and not read it.
+          items:
+            type: string
+          type: array
+        read:
+          items:
+            type: string
+          type: array
+      type: object
+    muster.v1.RoomChange:
+      additionalProperties: true
+      description: RoomChange is what has changed of a room, as given with room.set.
+      properties:
+        document:
+          $ref: "#/components/schemas/muster.v1.RoomDocument"
+        settings:
+          $ref: "#/components/schemas/muster.v1.RoomSettings"
+      type: object
+    muster.v1.RoomDocument:
+      additionalProperties: true
+      description: "RoomDocument is what an application keeps with a room: JSON objects."
+      properties:
+        members:
+          description: For members; at most 16 KiB, as the others.
+        owner:
+          description: For the owner.
+        public:
+          description: For all who may know of the room; at most 2 KiB.
+        server:
+          description: For the application alone.
+      type: object
+    muster.v1.RoomMember:
+      additionalProperties: true
+      description: RoomMember is what somebody is to a room.
+      properties:
+        banned_until:
+          description: "When its ban ends; 9007199254740991: never."
+          type: integer
+        muted_until:
+          description: Until when it may not write.
+          type: integer
+        role:
+          description: "member, moderator or owner; absent: no member"
+          enum:
+            - member
+            - moderator
+            - owner
+          type: string
+        since:
+          description: The offset of the entry that made it a member.
+          type: integer
+        user:
+          type: string
+      required:
+        - user
+      type: object
+    muster.v1.RoomMembersReply:
+      additionalProperties: true
+      properties:
+        members:
+          items:
+            $ref: "#/components/schemas/muster.v1.RoomMember"
+          type: array
+        next:
+          description: There may be more after this id.
+          type: string
+      required:
+        - members
+      type: object
+    muster.v1.RoomMessage:
+      additionalProperties: true
+      description: RoomMessage is an entry of a room's log.
+      properties:
+        asks:
+          description: "Not a message: whom it is from asks to join."
+          type: boolean
+        at:
+          description: When it was stored.
+          type: integer
+        body:
+          description: What the message says now.
+        changed:
+          $ref: "#/components/schemas/muster.v1.RoomChange"
+          description: "Not a message: settings or document have changed, by this much. The other parts of the document are not told of here."
+        client_id:
+          description: As given with send.
+          type: string
+        count:
+          description: How many messages there have been up to this one.
+          type: integer
+        deleted:
+          description: The message has no body any more.
+          type: boolean
+        edited_at:
+          description: When the message was edited or deleted last.
+          type: integer
+        edits:
+          description: "Not a message: the one at this offset was edited or deleted. body and deleted are those that it has now."
+          type: integer
+        ended:
+          description: "Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log."
+          type: boolean
+        from:
+          description: "Who wrote it; absent: the application."
+          type: string
+        lobby:
+          $ref: "#/components/schemas/muster.v1.Lobby"
+          description: "Not a message: the lobby stands like this from now on."
+        members:
+          description: "Not a message: what has happened to the members."
+          items:
+            $ref: "#/components/schemas/muster.v1.MemberChange"
+          type: array
+        mentions:
+          description: As given with send.
+          items:
+            type: string
+          type: array
+        offset:
+          description: "Its place in the log. Offsets are dense: whoever sees one that is more than the last + 1 has missed something, and asks history."
+          type: integer
+        open:
+          description: It still grows.
+          type: boolean
+        preview:
+          description: What it shows in lists.
+          type: string
+        reacted:
+          description: "Not a message: the reactions of these messages have changed."
+          items:
+            $ref: "#/components/schemas/muster.v1.Reacted"
+          type: array
+        reactions:
+          items:
+            $ref: "#/components/schemas/muster.v1.Reaction"
+          type: array
+        replies:
+          description: How many replies it has had.
+          type: integer
+        reply_number:
+          description: "With reply_to: how many replies that one has had, with this one."
+          type: integer
+        reply_to:
+          description: As given with send.
+          type: integer
+        room:
+          type: string
+        text:
+          description: What was added by append. When it ends an entry with edits has all of it.
+          type: string
+      required:
+        - room
+        - offset
+        - at
+      type: object
+    muster.v1.RoomSettings:
+      additionalProperties: true
+      description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
+      properties:
+        closed:
+          description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
+          type: boolean
+        enter:
+          description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+          enum:
+            - members
+            - moderators
+            - everyone
+          type: string
+        history:
+          description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+          enum:
+            - all
+            - since_join
+          type: string
+        join:
+          description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
+          enum:
+            - invite
+            - ask
+            - friends
+            - everyone
+          type: string
+        keep_bytes:
+          description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
+          type: integer
+        keep_ms:
+          description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+          type: integer
+        lobby:
+          $ref: "#/components/schemas/muster.v1.LobbySettings"
+          description: "Makes it a lobby, when it is made: a room whose members have seats."
+        max_members:
+          description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
+          type: integer
+        send:
+          description: "Who may write: members (if absent), moderators or everyone."
+          enum:
+            - members
+            - moderators
+            - everyone
+          type: string
+        slow_ms:
+          description: The least time between two messages of one member; at most 3,600,000.
+          type: integer
+      type: object
+    muster.v1.RoomState:
+      additionalProperties: true
+      description: RoomState is a room that lasts, as its members see it.
+      properties:
+        asking:
+          description: This user has asked to join, and no moderator has decided yet.
+          type: boolean
+        began:
+          description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
+          type: integer
+        count:
+          description: How many messages there have been up to head. It never falls.
+          type: integer
+        document:
+          $ref: "#/components/schemas/muster.v1.RoomDocument"
+          description: The parts that this user may see.
+        epoch:
+          description: "Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater."
+          type: string
+        head:
+          description: The last offset of its log.
+          type: integer
+        lobby:
+          $ref: "#/components/schemas/muster.v1.Lobby"
+          description: "Of a lobby, for its members and the application: how it stands at head."
+        members:
+          description: How many belong to it.
+          type: integer
+        muted_until:
+          description: Until when this user may not write.
+          type: integer
+        role:
+          description: "This user's: member, moderator or owner; absent: it does not belong to the room."
+          enum:
+            - member
+            - moderator
+            - owner
+          type: string
+        room:
+          type: string
+        settings:
+          $ref: "#/components/schemas/muster.v1.RoomSettings"
+        ver:
+          description: The offset of the entry that changed settings or document last.
+          type: integer
+      required:
+        - room
+      type: object
+    muster.v1.ScheduledMessage:
+      additionalProperties: true
+      description: ScheduledMessage is a message for later.
+      properties:
+        failed:
+          description: Why the room has refused it when it was due.
+          type: string
+        send:
+          $ref: "#/components/schemas/muster.v1.Send"
+      required:
+        - send
+      type: object
+    muster.v1.ScheduledReply:
+      additionalProperties: true
+      properties:
+        messages:
+          description: The earliest first.
+          items:
+            $ref: "#/components/schemas/muster.v1.ScheduledMessage"
+          type: array
+      type: object
+    muster.v1.Seat:
+      additionalProperties: true
+      description: Seat is a place in a lobby.
+      properties:
+        number:
+          description: Seats are numbered in the order in which they were given. No number is given twice.
+          type: integer
+        owner:
+          description: Its user owns the lobby.
+          type: boolean
+        ready:
+          description: Its user is ready to play.
+          type: boolean
+        state:
+          description: taken
+          type: string
+        successor:
+          description: Its place among those whom the owner has named, from 1.
+          type: integer
+        until:
+          description: "When it is freed, unless something happens before; absent: never."
+          type: integer
+        user:
+          description: Whose it is; absent inside a change of members.
+          type: string
+      required:
+        - number
+        - state
+      type: object
+    muster.v1.Send:
+      additionalProperties: true
+      description: Send writes a message into a room. The answer says that it is stored for good.
+      properties:
+        body:
+          description: A JSON value of at most 16 KiB.
+        client_id:
+          description: A UUIDv7 or ULID with the server's time, made when it is first sent. The same id again within 24 h is the same message; one older than 24 h, or more than 10 min ahead, is refused with ID_EXPIRED.
+          type: string
+        due:
+          description: "When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled."
+          type: integer
+        mentions:
+          description: "Members whom it is for above all; at most 50. Who is none is left out. \"room\" stands for all members: in a room of up to 100 everybody may say it, in a larger one its moderators."
+          items:
+            type: string
+          type: array
+        open:
+          description: It has a text beside its body, which grows by append. A room has at most 32 such at a time.
+          type: boolean
+        preview:
+          description: What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
+          type: string
+        read:
+          description: "The last entry that was shown when this was written: as by read."
+          type: integer
+        reply_to:
+          description: The offset of the message that this one answers.
+          type: integer
+        room:
+          type: string
+        user:
+          description: "Instead of room: the room that this user and the other have for themselves. It is made with the first message."
+          type: string
+      required:
+        - room
+        - client_id
+        - body
+      type: object
+    muster.v1.SendReply:
+      additionalProperties: true
+      description: "SendReply is the answer to send, edit and delete: the entry of the log that says so."
+      properties:
+        at:
+          description: When it was stored.
+          type: integer
+        client_id:
+          description: As given.
+          type: string
+        epoch:
+          description: Of the room's log.
+          type: string
+        offset:
+          description: Where in the log it stands; absent for one that is due later.
+          type: integer
+      required:
+        - at
+      type: object
+    muster.v1.Ticks:
+      additionalProperties: true
+      description: Ticks say how far all other members are who let this user know, in a room of up to 100. They only rise in an epoch.
+      properties:
+        delivered:
+          description: A device of each has got all up to here.
+          type: integer
+        read:
+          description: Each has read all up to here.
+          type: integer
+        room:
+          type: string
+      type: object
+    muster.v1.WebpushKeyReply:
+      additionalProperties: true
+      properties:
+        key:
+          description: The public VAPID key, in base64url.
+          type: string
+      required:
+        - key
+      type: object
   securitySchemes:
     key:
       description: An API key of the server (--api-key)
@@ -2262,224 +2950,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: RoomState is a room that lasts, as its members see it.
-                properties:
-                  asking:
-                    description: This user has asked to join, and no moderator has decided yet.
-                    type: boolean
-                  began:
-                    description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
-                    type: integer
-                  count:
-                    description: How many messages there have been up to head. It never falls.
-                    type: integer
-                  document:
-                    additionalProperties: true
-                    description: The parts that this user may see.
-                    properties:
-                      members:
-                        description: For members; at most 16 KiB, as the others.
-                      owner:
-                        description: For the owner.
-                      public:
-                        description: For all who may know of the room; at most 2 KiB.
-                      server:
-                        description: For the application alone.
-                    type: object
-                  epoch:
-                    description: "Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater."
-                    type: string
-                  head:
-                    description: The last offset of its log.
-                    type: integer
-                  lobby:
-                    additionalProperties: true
-                    description: "Of a lobby, for its members and the application: how it stands at head."
-                    properties:
-                      address:
-                        description: Where the game server is.
-                        type: string
-                      backfill:
-                        description: How many more players may join the game.
-                        type: integer
-                      by:
-                        description: "With unready: the number of the seat by which there were too few."
-                        type: integer
-                      capacity:
-                        description: How many seats it has.
-                        type: integer
-                      cause:
-                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                        type: string
-                      data:
-                        description: What else it tells the players.
-                      launch:
-                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                        type: string
-                      owner_cause:
-                        description: "Why the owner has changed last: created, left, disconnected or given."
-                        type: string
-                      phase:
-                        description: open, ready (the ready check runs), countdown, allocating or in_game
-                        type: string
-                      seats:
-                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                        items:
-                          additionalProperties: true
-                          description: Seat is a place in a lobby.
-                          properties:
-                            number:
-                              description: Seats are numbered in the order in which they were given. No number is given twice.
-                              type: integer
-                            owner:
-                              description: Its user owns the lobby.
-                              type: boolean
-                            ready:
-                              description: Its user is ready to play.
-                              type: boolean
-                            state:
-                              description: taken
-                              type: string
-                            successor:
-                              description: Its place among those whom the owner has named, from 1.
-                              type: integer
-                            until:
-                              description: "When it is freed, unless something happens before; absent: never."
-                              type: integer
-                            user:
-                              description: Whose it is; absent inside a change of members.
-                              type: string
-                          required:
-                            - number
-                            - state
-                          type: object
-                        type: array
-                      term:
-                        description: Counts its owners.
-                        type: integer
-                      until:
-                        description: When ready, countdown and allocating end.
-                        type: integer
-                    required:
-                      - capacity
-                    type: object
-                  members:
-                    description: How many belong to it.
-                    type: integer
-                  muted_until:
-                    description: Until when this user may not write.
-                    type: integer
-                  role:
-                    description: "This user's: member, moderator or owner; absent: it does not belong to the room."
-                    enum:
-                      - member
-                      - moderator
-                      - owner
-                    type: string
-                  room:
-                    type: string
-                  settings:
-                    additionalProperties: true
-                    description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                    properties:
-                      closed:
-                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                        type: boolean
-                      enter:
-                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      history:
-                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                        enum:
-                          - all
-                          - since_join
-                        type: string
-                      join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                        enum:
-                          - invite
-                          - ask
-                          - friends
-                          - everyone
-                        type: string
-                      keep_bytes:
-                        description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                        type: integer
-                      keep_ms:
-                        description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                        type: integer
-                      lobby:
-                        additionalProperties: true
-                        description: "Makes it a lobby, when it is made: a room whose members have seats."
-                        properties:
-                          capacity:
-                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                            type: integer
-                          check_ms:
-                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                            type: integer
-                          countdown_ms:
-                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                            type: integer
-                          empty_ms:
-                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                            type: integer
-                          game_grace_ms:
-                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                            type: integer
-                          grace_ms:
-                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                            type: integer
-                          launch_ms:
-                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          lease_ms:
-                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          min_ready:
-                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                            type: integer
-                          owner:
-                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                            type: string
-                          owner_ms:
-                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                            type: integer
-                          server:
-                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                            type: string
-                          start:
-                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                            type: string
-                          unready_ms:
-                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                            type: integer
-                        type: object
-                      max_members:
-                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                        type: integer
-                      send:
-                        description: "Who may write: members (if absent), moderators or everyone."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      slow_ms:
-                        description: The least time between two messages of one member; at most 3,600,000.
-                        type: integer
-                    type: object
-                  ver:
-                    description: The offset of the entry that changed settings or document last.
-                    type: integer
-                required:
-                  - room
-                type: object
+                $ref: "#/components/schemas/muster.v1.RoomState"
           description: OK
         default:
           content:
@@ -2656,224 +3127,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: RoomState is a room that lasts, as its members see it.
-                properties:
-                  asking:
-                    description: This user has asked to join, and no moderator has decided yet.
-                    type: boolean
-                  began:
-                    description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
-                    type: integer
-                  count:
-                    description: How many messages there have been up to head. It never falls.
-                    type: integer
-                  document:
-                    additionalProperties: true
-                    description: The parts that this user may see.
-                    properties:
-                      members:
-                        description: For members; at most 16 KiB, as the others.
-                      owner:
-                        description: For the owner.
-                      public:
-                        description: For all who may know of the room; at most 2 KiB.
-                      server:
-                        description: For the application alone.
-                    type: object
-                  epoch:
-                    description: "Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater."
-                    type: string
-                  head:
-                    description: The last offset of its log.
-                    type: integer
-                  lobby:
-                    additionalProperties: true
-                    description: "Of a lobby, for its members and the application: how it stands at head."
-                    properties:
-                      address:
-                        description: Where the game server is.
-                        type: string
-                      backfill:
-                        description: How many more players may join the game.
-                        type: integer
-                      by:
-                        description: "With unready: the number of the seat by which there were too few."
-                        type: integer
-                      capacity:
-                        description: How many seats it has.
-                        type: integer
-                      cause:
-                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                        type: string
-                      data:
-                        description: What else it tells the players.
-                      launch:
-                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                        type: string
-                      owner_cause:
-                        description: "Why the owner has changed last: created, left, disconnected or given."
-                        type: string
-                      phase:
-                        description: open, ready (the ready check runs), countdown, allocating or in_game
-                        type: string
-                      seats:
-                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                        items:
-                          additionalProperties: true
-                          description: Seat is a place in a lobby.
-                          properties:
-                            number:
-                              description: Seats are numbered in the order in which they were given. No number is given twice.
-                              type: integer
-                            owner:
-                              description: Its user owns the lobby.
-                              type: boolean
-                            ready:
-                              description: Its user is ready to play.
-                              type: boolean
-                            state:
-                              description: taken
-                              type: string
-                            successor:
-                              description: Its place among those whom the owner has named, from 1.
-                              type: integer
-                            until:
-                              description: "When it is freed, unless something happens before; absent: never."
-                              type: integer
-                            user:
-                              description: Whose it is; absent inside a change of members.
-                              type: string
-                          required:
-                            - number
-                            - state
-                          type: object
-                        type: array
-                      term:
-                        description: Counts its owners.
-                        type: integer
-                      until:
-                        description: When ready, countdown and allocating end.
-                        type: integer
-                    required:
-                      - capacity
-                    type: object
-                  members:
-                    description: How many belong to it.
-                    type: integer
-                  muted_until:
-                    description: Until when this user may not write.
-                    type: integer
-                  role:
-                    description: "This user's: member, moderator or owner; absent: it does not belong to the room."
-                    enum:
-                      - member
-                      - moderator
-                      - owner
-                    type: string
-                  room:
-                    type: string
-                  settings:
-                    additionalProperties: true
-                    description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                    properties:
-                      closed:
-                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                        type: boolean
-                      enter:
-                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      history:
-                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                        enum:
-                          - all
-                          - since_join
-                        type: string
-                      join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                        enum:
-                          - invite
-                          - ask
-                          - friends
-                          - everyone
-                        type: string
-                      keep_bytes:
-                        description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                        type: integer
-                      keep_ms:
-                        description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                        type: integer
-                      lobby:
-                        additionalProperties: true
-                        description: "Makes it a lobby, when it is made: a room whose members have seats."
-                        properties:
-                          capacity:
-                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                            type: integer
-                          check_ms:
-                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                            type: integer
-                          countdown_ms:
-                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                            type: integer
-                          empty_ms:
-                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                            type: integer
-                          game_grace_ms:
-                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                            type: integer
-                          grace_ms:
-                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                            type: integer
-                          launch_ms:
-                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          lease_ms:
-                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          min_ready:
-                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                            type: integer
-                          owner:
-                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                            type: string
-                          owner_ms:
-                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                            type: integer
-                          server:
-                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                            type: string
-                          start:
-                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                            type: string
-                          unready_ms:
-                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                            type: integer
-                        type: object
-                      max_members:
-                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                        type: integer
-                      send:
-                        description: "Who may write: members (if absent), moderators or everyone."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      slow_ms:
-                        description: The least time between two messages of one member; at most 3,600,000.
-                        type: integer
-                    type: object
-                  ver:
-                    description: The offset of the entry that changed settings or document last.
-                    type: integer
-                required:
-                  - room
-                type: object
+                $ref: "#/components/schemas/muster.v1.RoomState"
           description: OK
         default:
           content:
@@ -3054,224 +3308,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: RoomState is a room that lasts, as its members see it.
-                properties:
-                  asking:
-                    description: This user has asked to join, and no moderator has decided yet.
-                    type: boolean
-                  began:
-                    description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
-                    type: integer
-                  count:
-                    description: How many messages there have been up to head. It never falls.
-                    type: integer
-                  document:
-                    additionalProperties: true
-                    description: The parts that this user may see.
-                    properties:
-                      members:
-                        description: For members; at most 16 KiB, as the others.
-                      owner:
-                        description: For the owner.
-                      public:
-                        description: For all who may know of the room; at most 2 KiB.
-                      server:
-                        description: For the application alone.
-                    type: object
-                  epoch:
-                    description: "Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater."
-                    type: string
-                  head:
-                    description: The last offset of its log.
-                    type: integer
-                  lobby:
-                    additionalProperties: true
-                    description: "Of a lobby, for its members and the application: how it stands at head."
-                    properties:
-                      address:
-                        description: Where the game server is.
-                        type: string
-                      backfill:
-                        description: How many more players may join the game.
-                        type: integer
-                      by:
-                        description: "With unready: the number of the seat by which there were too few."
-                        type: integer
-                      capacity:
-                        description: How many seats it has.
-                        type: integer
-                      cause:
-                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                        type: string
-                      data:
-                        description: What else it tells the players.
-                      launch:
-                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                        type: string
-                      owner_cause:
-                        description: "Why the owner has changed last: created, left, disconnected or given."
-                        type: string
-                      phase:
-                        description: open, ready (the ready check runs), countdown, allocating or in_game
-                        type: string
-                      seats:
-                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                        items:
-                          additionalProperties: true
-                          description: Seat is a place in a lobby.
-                          properties:
-                            number:
-                              description: Seats are numbered in the order in which they were given. No number is given twice.
-                              type: integer
-                            owner:
-                              description: Its user owns the lobby.
-                              type: boolean
-                            ready:
-                              description: Its user is ready to play.
-                              type: boolean
-                            state:
-                              description: taken
-                              type: string
-                            successor:
-                              description: Its place among those whom the owner has named, from 1.
-                              type: integer
-                            until:
-                              description: "When it is freed, unless something happens before; absent: never."
-                              type: integer
-                            user:
-                              description: Whose it is; absent inside a change of members.
-                              type: string
-                          required:
-                            - number
-                            - state
-                          type: object
-                        type: array
-                      term:
-                        description: Counts its owners.
-                        type: integer
-                      until:
-                        description: When ready, countdown and allocating end.
-                        type: integer
-                    required:
-                      - capacity
-                    type: object
-                  members:
-                    description: How many belong to it.
-                    type: integer
-                  muted_until:
-                    description: Until when this user may not write.
-                    type: integer
-                  role:
-                    description: "This user's: member, moderator or owner; absent: it does not belong to the room."
-                    enum:
-                      - member
-                      - moderator
-                      - owner
-                    type: string
-                  room:
-                    type: string
-                  settings:
-                    additionalProperties: true
-                    description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                    properties:
-                      closed:
-                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                        type: boolean
-                      enter:
-                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      history:
-                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                        enum:
-                          - all
-                          - since_join
-                        type: string
-                      join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                        enum:
-                          - invite
-                          - ask
-                          - friends
-                          - everyone
-                        type: string
-                      keep_bytes:
-                        description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                        type: integer
-                      keep_ms:
-                        description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                        type: integer
-                      lobby:
-                        additionalProperties: true
-                        description: "Makes it a lobby, when it is made: a room whose members have seats."
-                        properties:
-                          capacity:
-                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                            type: integer
-                          check_ms:
-                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                            type: integer
-                          countdown_ms:
-                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                            type: integer
-                          empty_ms:
-                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                            type: integer
-                          game_grace_ms:
-                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                            type: integer
-                          grace_ms:
-                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                            type: integer
-                          launch_ms:
-                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          lease_ms:
-                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          min_ready:
-                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                            type: integer
-                          owner:
-                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                            type: string
-                          owner_ms:
-                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                            type: integer
-                          server:
-                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                            type: string
-                          start:
-                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                            type: string
-                          unready_ms:
-                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                            type: integer
-                        type: object
-                      max_members:
-                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                        type: integer
-                      send:
-                        description: "Who may write: members (if absent), moderators or everyone."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      slow_ms:
-                        description: The least time between two messages of one member; at most 3,600,000.
-                        type: integer
-                    type: object
-                  ver:
-                    description: The offset of the entry that changed settings or document last.
-                    type: integer
-                required:
-                  - room
-                type: object
+                $ref: "#/components/schemas/muster.v1.RoomState"
           description: OK
         default:
           content:
@@ -3402,224 +3439,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: RoomState is a room that lasts, as its members see it.
-                properties:
-                  asking:
-                    description: This user has asked to join, and no moderator has decided yet.
-                    type: boolean
-                  began:
-                    description: "Where this epoch began: a position of an earlier one that lies behind it counts as this offset."
-                    type: integer
-                  count:
-                    description: How many messages there have been up to head. It never falls.
-                    type: integer
-                  document:
-                    additionalProperties: true
-                    description: The parts that this user may see.
-                    properties:
-                      members:
-                        description: For members; at most 16 KiB, as the others.
-                      owner:
-                        description: For the owner.
-                      public:
-                        description: For all who may know of the room; at most 2 KiB.
-                      server:
-                        description: For the application alone.
-                    type: object
-                  epoch:
-                    description: "Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater."
-                    type: string
-                  head:
-                    description: The last offset of its log.
-                    type: integer
-                  lobby:
-                    additionalProperties: true
-                    description: "Of a lobby, for its members and the application: how it stands at head."
-                    properties:
-                      address:
-                        description: Where the game server is.
-                        type: string
-                      backfill:
-                        description: How many more players may join the game.
-                        type: integer
-                      by:
-                        description: "With unready: the number of the seat by which there were too few."
-                        type: integer
-                      capacity:
-                        description: How many seats it has.
-                        type: integer
-                      cause:
-                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                        type: string
-                      data:
-                        description: What else it tells the players.
-                      launch:
-                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                        type: string
-                      owner_cause:
-                        description: "Why the owner has changed last: created, left, disconnected or given."
-                        type: string
-                      phase:
-                        description: open, ready (the ready check runs), countdown, allocating or in_game
-                        type: string
-                      seats:
-                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                        items:
-                          additionalProperties: true
-                          description: Seat is a place in a lobby.
-                          properties:
-                            number:
-                              description: Seats are numbered in the order in which they were given. No number is given twice.
-                              type: integer
-                            owner:
-                              description: Its user owns the lobby.
-                              type: boolean
-                            ready:
-                              description: Its user is ready to play.
-                              type: boolean
-                            state:
-                              description: taken
-                              type: string
-                            successor:
-                              description: Its place among those whom the owner has named, from 1.
-                              type: integer
-                            until:
-                              description: "When it is freed, unless something happens before; absent: never."
-                              type: integer
-                            user:
-                              description: Whose it is; absent inside a change of members.
-                              type: string
-                          required:
-                            - number
-                            - state
-                          type: object
-                        type: array
-                      term:
-                        description: Counts its owners.
-                        type: integer
-                      until:
-                        description: When ready, countdown and allocating end.
-                        type: integer
-                    required:
-                      - capacity
-                    type: object
-                  members:
-                    description: How many belong to it.
-                    type: integer
-                  muted_until:
-                    description: Until when this user may not write.
-                    type: integer
-                  role:
-                    description: "This user's: member, moderator or owner; absent: it does not belong to the room."
-                    enum:
-                      - member
-                      - moderator
-                      - owner
-                    type: string
-                  room:
-                    type: string
-                  settings:
-                    additionalProperties: true
-                    description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                    properties:
-                      closed:
-                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                        type: boolean
-                      enter:
-                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      history:
-                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                        enum:
-                          - all
-                          - since_join
-                        type: string
-                      join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                        enum:
-                          - invite
-                          - ask
-                          - friends
-                          - everyone
-                        type: string
-                      keep_bytes:
-                        description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                        type: integer
-                      keep_ms:
-                        description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                        type: integer
-                      lobby:
-                        additionalProperties: true
-                        description: "Makes it a lobby, when it is made: a room whose members have seats."
-                        properties:
-                          capacity:
-                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                            type: integer
-                          check_ms:
-                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                            type: integer
-                          countdown_ms:
-                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                            type: integer
-                          empty_ms:
-                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                            type: integer
-                          game_grace_ms:
-                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                            type: integer
-                          grace_ms:
-                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                            type: integer
-                          launch_ms:
-                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          lease_ms:
-                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          min_ready:
-                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                            type: integer
-                          owner:
-                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                            type: string
-                          owner_ms:
-                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                            type: integer
-                          server:
-                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                            type: string
-                          start:
-                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                            type: string
-                          unready_ms:
-                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                            type: integer
-                        type: object
-                      max_members:
-                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                        type: integer
-                      send:
-                        description: "Who may write: members (if absent), moderators or everyone."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      slow_ms:
-                        description: The least time between two messages of one member; at most 3,600,000.
-                        type: integer
-                    type: object
-                  ver:
-                    description: The offset of the entry that changed settings or document last.
-                    type: integer
-                required:
-                  - room
-                type: object
+                $ref: "#/components/schemas/muster.v1.RoomState"
           description: OK
         default:
           content:
@@ -3705,41 +3525,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                properties:
-                  members:
-                    items:
-                      additionalProperties: true
-                      description: RoomMember is what somebody is to a room.
-                      properties:
-                        banned_until:
-                          description: "When its ban ends; 9007199254740991: never."
-                          type: integer
-                        muted_until:
-                          description: Until when it may not write.
-                          type: integer
-                        role:
-                          description: "member, moderator or owner; absent: no member"
-                          enum:
-                            - member
-                            - moderator
-                            - owner
-                          type: string
-                        since:
-                          description: The offset of the entry that made it a member.
-                          type: integer
-                        user:
-                          type: string
-                      required:
-                        - user
-                      type: object
-                    type: array
-                  next:
-                    description: There may be more after this id.
-                    type: string
-                required:
-                  - members
-                type: object
+                $ref: "#/components/schemas/muster.v1.RoomMembersReply"
           description: OK
         default:
           content:
@@ -3835,18 +3621,8 @@ paths:
                     description: How many messages there have been up to head. It never falls.
                     type: integer
                   document:
-                    additionalProperties: true
+                    $ref: "#/components/schemas/muster.v1.RoomDocument"
                     description: The parts that this user may see.
-                    properties:
-                      members:
-                        description: For members; at most 16 KiB, as the others.
-                      owner:
-                        description: For the owner.
-                      public:
-                        description: For all who may know of the room; at most 2 KiB.
-                      server:
-                        description: For the application alone.
-                    type: object
                   epoch:
                     description: "Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater."
                     type: string
@@ -3854,76 +3630,8 @@ paths:
                     description: The last offset of its log.
                     type: integer
                   lobby:
-                    additionalProperties: true
+                    $ref: "#/components/schemas/muster.v1.Lobby"
                     description: "Of a lobby, for its members and the application: how it stands at head."
-                    properties:
-                      address:
-                        description: Where the game server is.
-                        type: string
-                      backfill:
-                        description: How many more players may join the game.
-                        type: integer
-                      by:
-                        description: "With unready: the number of the seat by which there were too few."
-                        type: integer
-                      capacity:
-                        description: How many seats it has.
-                        type: integer
-                      cause:
-                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                        type: string
-                      data:
-                        description: What else it tells the players.
-                      launch:
-                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                        type: string
-                      owner_cause:
-                        description: "Why the owner has changed last: created, left, disconnected or given."
-                        type: string
-                      phase:
-                        description: open, ready (the ready check runs), countdown, allocating or in_game
-                        type: string
-                      seats:
-                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                        items:
-                          additionalProperties: true
-                          description: Seat is a place in a lobby.
-                          properties:
-                            number:
-                              description: Seats are numbered in the order in which they were given. No number is given twice.
-                              type: integer
-                            owner:
-                              description: Its user owns the lobby.
-                              type: boolean
-                            ready:
-                              description: Its user is ready to play.
-                              type: boolean
-                            state:
-                              description: taken
-                              type: string
-                            successor:
-                              description: Its place among those whom the owner has named, from 1.
-                              type: integer
-                            until:
-                              description: "When it is freed, unless something happens before; absent: never."
-                              type: integer
-                            user:
-                              description: Whose it is; absent inside a change of members.
-                              type: string
-                          required:
-                            - number
-                            - state
-                          type: object
-                        type: array
-                      term:
-                        description: Counts its owners.
-                        type: integer
-                      until:
-                        description: When ready, countdown and allocating end.
-                        type: integer
-                    required:
-                      - capacity
-                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -3945,100 +3653,7 @@ paths:
                   room:
                     type: string
                   settings:
-                    additionalProperties: true
-                    description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                    properties:
-                      closed:
-                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                        type: boolean
-                      enter:
-                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      history:
-                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                        enum:
-                          - all
-                          - since_join
-                        type: string
-                      join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                        enum:
-                          - invite
-                          - ask
-                          - friends
-                          - everyone
-                        type: string
-                      keep_bytes:
-                        description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                        type: integer
-                      keep_ms:
-                        description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                        type: integer
-                      lobby:
-                        additionalProperties: true
-                        description: "Makes it a lobby, when it is made: a room whose members have seats."
-                        properties:
-                          capacity:
-                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                            type: integer
-                          check_ms:
-                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                            type: integer
-                          countdown_ms:
-                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                            type: integer
-                          empty_ms:
-                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                            type: integer
-                          game_grace_ms:
-                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                            type: integer
-                          grace_ms:
-                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                            type: integer
-                          launch_ms:
-                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          lease_ms:
-                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          min_ready:
-                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                            type: integer
-                          owner:
-                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                            type: string
-                          owner_ms:
-                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                            type: integer
-                          server:
-                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                            type: string
-                          start:
-                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                            type: string
-                          unready_ms:
-                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                            type: integer
-                        type: object
-                      max_members:
-                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                        type: integer
-                      send:
-                        description: "Who may write: members (if absent), moderators or everyone."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      slow_ms:
-                        description: The least time between two messages of one member; at most 3,600,000.
-                        type: integer
-                    type: object
+                    $ref: "#/components/schemas/muster.v1.RoomSettings"
                   ver:
                     description: The offset of the entry that changed settings or document last.
                     type: integer
@@ -4224,18 +3839,8 @@ paths:
                     description: How many messages there have been up to head. It never falls.
                     type: integer
                   document:
-                    additionalProperties: true
+                    $ref: "#/components/schemas/muster.v1.RoomDocument"
                     description: The parts that this user may see.
-                    properties:
-                      members:
-                        description: For members; at most 16 KiB, as the others.
-                      owner:
-                        description: For the owner.
-                      public:
-                        description: For all who may know of the room; at most 2 KiB.
-                      server:
-                        description: For the application alone.
-                    type: object
                   epoch:
                     description: "Of its log: 16 hex digits. It changes only if some of its history was lost; a later one is greater."
                     type: string
@@ -4243,76 +3848,8 @@ paths:
                     description: The last offset of its log.
                     type: integer
                   lobby:
-                    additionalProperties: true
+                    $ref: "#/components/schemas/muster.v1.Lobby"
                     description: "Of a lobby, for its members and the application: how it stands at head."
-                    properties:
-                      address:
-                        description: Where the game server is.
-                        type: string
-                      backfill:
-                        description: How many more players may join the game.
-                        type: integer
-                      by:
-                        description: "With unready: the number of the seat by which there were too few."
-                        type: integer
-                      capacity:
-                        description: How many seats it has.
-                        type: integer
-                      cause:
-                        description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                        type: string
-                      data:
-                        description: What else it tells the players.
-                      launch:
-                        description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                        type: string
-                      owner_cause:
-                        description: "Why the owner has changed last: created, left, disconnected or given."
-                        type: string
-                      phase:
-                        description: open, ready (the ready check runs), countdown, allocating or in_game
-                        type: string
-                      seats:
-                        description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                        items:
-                          additionalProperties: true
-                          description: Seat is a place in a lobby.
-                          properties:
-                            number:
-                              description: Seats are numbered in the order in which they were given. No number is given twice.
-                              type: integer
-                            owner:
-                              description: Its user owns the lobby.
-                              type: boolean
-                            ready:
-                              description: Its user is ready to play.
-                              type: boolean
-                            state:
-                              description: taken
-                              type: string
-                            successor:
-                              description: Its place among those whom the owner has named, from 1.
-                              type: integer
-                            until:
-                              description: "When it is freed, unless something happens before; absent: never."
-                              type: integer
-                            user:
-                              description: Whose it is; absent inside a change of members.
-                              type: string
-                          required:
-                            - number
-                            - state
-                          type: object
-                        type: array
-                      term:
-                        description: Counts its owners.
-                        type: integer
-                      until:
-                        description: When ready, countdown and allocating end.
-                        type: integer
-                    required:
-                      - capacity
-                    type: object
                   members:
                     description: How many belong to it.
                     type: integer
@@ -4334,100 +3871,7 @@ paths:
                   room:
                     type: string
                   settings:
-                    additionalProperties: true
-                    description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                    properties:
-                      closed:
-                        description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                        type: boolean
-                      enter:
-                        description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      history:
-                        description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                        enum:
-                          - all
-                          - since_join
-                        type: string
-                      join:
-                        description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                        enum:
-                          - invite
-                          - ask
-                          - friends
-                          - everyone
-                        type: string
-                      keep_bytes:
-                        description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                        type: integer
-                      keep_ms:
-                        description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                        type: integer
-                      lobby:
-                        additionalProperties: true
-                        description: "Makes it a lobby, when it is made: a room whose members have seats."
-                        properties:
-                          capacity:
-                            description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                            type: integer
-                          check_ms:
-                            description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                            type: integer
-                          countdown_ms:
-                            description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                            type: integer
-                          empty_ms:
-                            description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                            type: integer
-                          game_grace_ms:
-                            description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                            type: integer
-                          grace_ms:
-                            description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                            type: integer
-                          launch_ms:
-                            description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          lease_ms:
-                            description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                            type: integer
-                          min_ready:
-                            description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                            type: integer
-                          owner:
-                            description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                            type: string
-                          owner_ms:
-                            description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                            type: integer
-                          server:
-                            description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                            type: string
-                          start:
-                            description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                            type: string
-                          unready_ms:
-                            description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                            type: integer
-                        type: object
-                      max_members:
-                        description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                        type: integer
-                      send:
-                        description: "Who may write: members (if absent), moderators or everyone."
-                        enum:
-                          - members
-                          - moderators
-                          - everyone
-                        type: string
-                      slow_ms:
-                        description: The least time between two messages of one member; at most 3,600,000.
-                        type: integer
-                    type: object
+                    $ref: "#/components/schemas/muster.v1.RoomSettings"
                   ver:
                     description: The offset of the entry that changed settings or document last.
                     type: integer
@@ -4531,436 +3975,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: HistoryReply has all messages of a range of the log, in order.
-                properties:
-                  began:
-                    description: "Where the epoch began: see the room."
-                    type: integer
-                  epoch:
-                    description: "Of the log: see the room."
-                    type: string
-                  error:
-                    additionalProperties: true
-                    description: "Only inside HistoriesReply: why this room could not be read."
-                    properties:
-                      code:
-                        type: integer
-                      data:
-                        description: "Of CONFLICT: what there is now, as the command would have answered."
-                      message:
-                        description: For developers, not for users.
-                        type: string
-                      name:
-                        description: The code's name, for people and for switches.
-                        type: string
-                      retry_after_ms:
-                        description: Wait at least so long.
-                        type: integer
-                      retryable:
-                        description: The same request may succeed later.
-                        type: boolean
-                      users:
-                        description: "Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done."
-                        items:
-                          type: string
-                        type: array
-                    required:
-                      - code
-                      - name
-                      - message
-                    type: object
-                  first:
-                    description: "Where the log begins: older entries are not kept any more."
-                    type: integer
-                  from:
-                    description: The range that is covered, both ends included; from is greater than to if there is nothing.
-                    type: integer
-                  head:
-                    description: The last offset of the log.
-                    type: integer
-                  messages:
-                    items:
-                      additionalProperties: true
-                      description: RoomMessage is an entry of a room's log.
-                      properties:
-                        asks:
-                          description: "Not a message: whom it is from asks to join."
-                          type: boolean
-                        at:
-                          description: When it was stored.
-                          type: integer
-                        body:
-                          description: What the message says now.
-                        changed:
-                          additionalProperties: true
-                          description: "Not a message: settings or document have changed, by this much. The other parts of the document are not told of here."
-                          properties:
-                            document:
-                              additionalProperties: true
-                              description: "RoomDocument is what an application keeps with a room: JSON objects."
-                              properties:
-                                members:
-                                  description: For members; at most 16 KiB, as the others.
-                                owner:
-                                  description: For the owner.
-                                public:
-                                  description: For all who may know of the room; at most 2 KiB.
-                                server:
-                                  description: For the application alone.
-                              type: object
-                            settings:
-                              additionalProperties: true
-                              description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                              properties:
-                                closed:
-                                  description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                                  type: boolean
-                                enter:
-                                  description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                                  enum:
-                                    - members
-                                    - moderators
-                                    - everyone
-                                  type: string
-                                history:
-                                  description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                                  enum:
-                                    - all
-                                    - since_join
-                                  type: string
-                                join:
-                                  description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                                  enum:
-                                    - invite
-                                    - ask
-                                    - friends
-                                    - everyone
-                                  type: string
-                                keep_bytes:
-                                  description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                                  type: integer
-                                keep_ms:
-                                  description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                                  type: integer
-                                lobby:
-                                  additionalProperties: true
-                                  description: "Makes it a lobby, when it is made: a room whose members have seats."
-                                  properties:
-                                    capacity:
-                                      description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                                      type: integer
-                                    check_ms:
-                                      description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                                      type: integer
-                                    countdown_ms:
-                                      description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                                      type: integer
-                                    empty_ms:
-                                      description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                                      type: integer
-                                    game_grace_ms:
-                                      description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                                      type: integer
-                                    grace_ms:
-                                      description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                                      type: integer
-                                    launch_ms:
-                                      description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                                      type: integer
-                                    lease_ms:
-                                      description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                                      type: integer
-                                    min_ready:
-                                      description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                                      type: integer
-                                    owner:
-                                      description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                                      type: string
-                                    owner_ms:
-                                      description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                                      type: integer
-                                    server:
-                                      description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                                      type: string
-                                    start:
-                                      description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                                      type: string
-                                    unready_ms:
-                                      description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                                      type: integer
-                                  type: object
-                                max_members:
-                                  description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                                  type: integer
-                                send:
-                                  description: "Who may write: members (if absent), moderators or everyone."
-                                  enum:
-                                    - members
-                                    - moderators
-                                    - everyone
-                                  type: string
-                                slow_ms:
-                                  description: The least time between two messages of one member; at most 3,600,000.
-                                  type: integer
-                              type: object
-                          type: object
-                        client_id:
-                          description: As given with send.
-                          type: string
-                        count:
-                          description: How many messages there have been up to this one.
-                          type: integer
-                        deleted:
-                          description: The message has no body any more.
-                          type: boolean
-                        edited_at:
-                          description: When the message was edited or deleted last.
-                          type: integer
-                        edits:
-                          description: "Not a message: the one at this offset was edited or deleted. body and deleted are those that it has now."
-                          type: integer
-                        ended:
-                          description: "Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log."
-                          type: boolean
-                        from:
-                          description: "Who wrote it; absent: the application."
-                          type: string
-                        lobby:
-                          additionalProperties: true
-                          description: "Not a message: the lobby stands like this from now on."
-                          properties:
-                            address:
-                              description: Where the game server is.
-                              type: string
-                            backfill:
-                              description: How many more players may join the game.
-                              type: integer
-                            by:
-                              description: "With unready: the number of the seat by which there were too few."
-                              type: integer
-                            capacity:
-                              description: How many seats it has.
-                              type: integer
-                            cause:
-                              description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                              type: string
-                            data:
-                              description: What else it tells the players.
-                            launch:
-                              description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                              type: string
-                            owner_cause:
-                              description: "Why the owner has changed last: created, left, disconnected or given."
-                              type: string
-                            phase:
-                              description: open, ready (the ready check runs), countdown, allocating or in_game
-                              type: string
-                            seats:
-                              description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                              items:
-                                additionalProperties: true
-                                description: Seat is a place in a lobby.
-                                properties:
-                                  number:
-                                    description: Seats are numbered in the order in which they were given. No number is given twice.
-                                    type: integer
-                                  owner:
-                                    description: Its user owns the lobby.
-                                    type: boolean
-                                  ready:
-                                    description: Its user is ready to play.
-                                    type: boolean
-                                  state:
-                                    description: taken
-                                    type: string
-                                  successor:
-                                    description: Its place among those whom the owner has named, from 1.
-                                    type: integer
-                                  until:
-                                    description: "When it is freed, unless something happens before; absent: never."
-                                    type: integer
-                                  user:
-                                    description: Whose it is; absent inside a change of members.
-                                    type: string
-                                required:
-                                  - number
-                                  - state
-                                type: object
-                              type: array
-                            term:
-                              description: Counts its owners.
-                              type: integer
-                            until:
-                              description: When ready, countdown and allocating end.
-                              type: integer
-                          required:
-                            - capacity
-                          type: object
-                        members:
-                          description: "Not a message: what has happened to the members."
-                          items:
-                            additionalProperties: true
-                            description: MemberChange says what somebody is to a room from now on.
-                            properties:
-                              muted_until:
-                                description: Until when it may not write.
-                                type: integer
-                              reason:
-                                description: "Why it has no seat any more: left, kicked, banned or timeout."
-                                type: string
-                              role:
-                                description: "member, moderator or owner; absent: no member any more"
-                                enum:
-                                  - member
-                                  - moderator
-                                  - owner
-                                type: string
-                              seat:
-                                additionalProperties: true
-                                description: "In a lobby: all of its seat from now on; absent: it has none."
-                                properties:
-                                  number:
-                                    description: Seats are numbered in the order in which they were given. No number is given twice.
-                                    type: integer
-                                  owner:
-                                    description: Its user owns the lobby.
-                                    type: boolean
-                                  ready:
-                                    description: Its user is ready to play.
-                                    type: boolean
-                                  state:
-                                    description: taken
-                                    type: string
-                                  successor:
-                                    description: Its place among those whom the owner has named, from 1.
-                                    type: integer
-                                  until:
-                                    description: "When it is freed, unless something happens before; absent: never."
-                                    type: integer
-                                  user:
-                                    description: Whose it is; absent inside a change of members.
-                                    type: string
-                                required:
-                                  - number
-                                  - state
-                                type: object
-                              user:
-                                type: string
-                            required:
-                              - user
-                            type: object
-                          type: array
-                        mentions:
-                          description: As given with send.
-                          items:
-                            type: string
-                          type: array
-                        offset:
-                          description: "Its place in the log. Offsets are dense: whoever sees one that is more than the last + 1 has missed something, and asks history."
-                          type: integer
-                        open:
-                          description: It still grows.
-                          type: boolean
-                        preview:
-                          description: What it shows in lists.
-                          type: string
-                        reacted:
-                          description: "Not a message: the reactions of these messages have changed."
-                          items:
-                            additionalProperties: true
-                            description: Reacted is all reactions that a message has.
-                            properties:
-                              offset:
-                                description: The message.
-                                type: integer
-                              reactions:
-                                items:
-                                  additionalProperties: true
-                                  description: Reaction is how many members have put one key on a message.
-                                  properties:
-                                    count:
-                                      type: integer
-                                    key:
-                                      type: string
-                                    mine:
-                                      description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
-                                      type: boolean
-                                  required:
-                                    - key
-                                    - count
-                                  type: object
-                                type: array
-                              room:
-                                description: Absent inside an entry.
-                                type: string
-                            required:
-                              - offset
-                            type: object
-                          type: array
-                        reactions:
-                          items:
-                            additionalProperties: true
-                            description: Reaction is how many members have put one key on a message.
-                            properties:
-                              count:
-                                type: integer
-                              key:
-                                type: string
-                              mine:
-                                description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
-                                type: boolean
-                            required:
-                              - key
-                              - count
-                            type: object
-                          type: array
-                        replies:
-                          description: How many replies it has had.
-                          type: integer
-                        reply_number:
-                          description: "With reply_to: how many replies that one has had, with this one."
-                          type: integer
-                        reply_to:
-                          description: As given with send.
-                          type: integer
-                        room:
-                          type: string
-                        text:
-                          description: What was added by append. When it ends an entry with edits has all of it.
-                          type: string
-                      required:
-                        - room
-                        - offset
-                        - at
-                      type: object
-                    type: array
-                  more:
-                    description: There is more in the direction in which was asked.
-                    type: boolean
-                  room:
-                    type: string
-                  ticks:
-                    additionalProperties: true
-                    description: Present for a member of a room that has receipts.
-                    properties:
-                      delivered:
-                        description: A device of each has got all up to here.
-                        type: integer
-                      read:
-                        description: Each has read all up to here.
-                        type: integer
-                      room:
-                        type: string
-                    type: object
-                  to:
-                    type: integer
-                required:
-                  - room
-                  - epoch
-                  - from
-                  - head
-                type: object
+                $ref: "#/components/schemas/muster.v1.HistoryReply"
           description: OK
         default:
           content:
@@ -5051,24 +4066,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: "SendReply is the answer to send, edit and delete: the entry of the log that says so."
-                properties:
-                  at:
-                    description: When it was stored.
-                    type: integer
-                  client_id:
-                    description: As given.
-                    type: string
-                  epoch:
-                    description: Of the room's log.
-                    type: string
-                  offset:
-                    description: Where in the log it stands; absent for one that is due later.
-                    type: integer
-                required:
-                  - at
-                type: object
+                $ref: "#/components/schemas/muster.v1.SendReply"
           description: OK
         default:
           content:
@@ -5133,24 +4131,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: "SendReply is the answer to send, edit and delete: the entry of the log that says so."
-                properties:
-                  at:
-                    description: When it was stored.
-                    type: integer
-                  client_id:
-                    description: As given.
-                    type: string
-                  epoch:
-                    description: Of the room's log.
-                    type: string
-                  offset:
-                    description: Where in the log it stands; absent for one that is due later.
-                    type: integer
-                required:
-                  - at
-                type: object
+                $ref: "#/components/schemas/muster.v1.SendReply"
           description: OK
         default:
           content:
@@ -5233,24 +4214,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: "SendReply is the answer to send, edit and delete: the entry of the log that says so."
-                properties:
-                  at:
-                    description: When it was stored.
-                    type: integer
-                  client_id:
-                    description: As given.
-                    type: string
-                  epoch:
-                    description: Of the room's log.
-                    type: string
-                  offset:
-                    description: Where in the log it stands; absent for one that is due later.
-                    type: integer
-                required:
-                  - at
-                type: object
+                $ref: "#/components/schemas/muster.v1.SendReply"
           description: OK
         default:
           content:
@@ -5332,12 +4296,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                properties:
-                  length:
-                    description: "How many bytes are stored for good: the at of the next piece."
-                    type: integer
-                type: object
+                $ref: "#/components/schemas/muster.v1.AppendReply"
           description: OK
         default:
           content:
@@ -5421,35 +4380,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: Reacted is all reactions that a message has.
-                properties:
-                  offset:
-                    description: The message.
-                    type: integer
-                  reactions:
-                    items:
-                      additionalProperties: true
-                      description: Reaction is how many members have put one key on a message.
-                      properties:
-                        count:
-                          type: integer
-                        key:
-                          type: string
-                        mine:
-                          description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
-                          type: boolean
-                      required:
-                        - key
-                        - count
-                      type: object
-                    type: array
-                  room:
-                    description: Absent inside an entry.
-                    type: string
-                required:
-                  - offset
-                type: object
+                $ref: "#/components/schemas/muster.v1.Reacted"
           description: OK
         default:
           content:
@@ -5513,18 +4444,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                properties:
-                  delivered:
-                    description: Those who have got it and not read it.
-                    items:
-                      type: string
-                    type: array
-                  read:
-                    items:
-                      type: string
-                    type: array
-                type: object
+                $ref: "#/components/schemas/muster.v1.ReceiptsReply"
           description: OK
         default:
           content:
@@ -5649,425 +4569,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                description: "Conversation is a room that lasts, as one of its members sees it. In a push what is absent has not changed: there is epoch with all that comes from the room, or settings, or both."
-                properties:
-                  acked:
-                    description: "With ticks: how far the room knows that this user has got it. Say more by ack."
-                    type: integer
-                  at:
-                    description: When something was said last, or the room was made.
-                    type: integer
-                  epoch:
-                    description: "Of the log: see the room."
-                    type: string
-                  gone:
-                    description: The user does not belong to it any more; nothing else is said then.
-                    type: boolean
-                  head:
-                    description: The last offset of the log.
-                    type: integer
-                  large:
-                    description: "It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every 5 s while something is said, and at once when their user is mentioned by name."
-                    type: boolean
-                  last:
-                    additionalProperties: true
-                    description: The last message, without its body.
-                    properties:
-                      asks:
-                        description: "Not a message: whom it is from asks to join."
-                        type: boolean
-                      at:
-                        description: When it was stored.
-                        type: integer
-                      body:
-                        description: What the message says now.
-                      changed:
-                        additionalProperties: true
-                        description: "Not a message: settings or document have changed, by this much. The other parts of the document are not told of here."
-                        properties:
-                          document:
-                            additionalProperties: true
-                            description: "RoomDocument is what an application keeps with a room: JSON objects."
-                            properties:
-                              members:
-                                description: For members; at most 16 KiB, as the others.
-                              owner:
-                                description: For the owner.
-                              public:
-                                description: For all who may know of the room; at most 2 KiB.
-                              server:
-                                description: For the application alone.
-                            type: object
-                          settings:
-                            additionalProperties: true
-                            description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                            properties:
-                              closed:
-                                description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                                type: boolean
-                              enter:
-                                description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                                enum:
-                                  - members
-                                  - moderators
-                                  - everyone
-                                type: string
-                              history:
-                                description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                                enum:
-                                  - all
-                                  - since_join
-                                type: string
-                              join:
-                                description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                                enum:
-                                  - invite
-                                  - ask
-                                  - friends
-                                  - everyone
-                                type: string
-                              keep_bytes:
-                                description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                                type: integer
-                              keep_ms:
-                                description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                                type: integer
-                              lobby:
-                                additionalProperties: true
-                                description: "Makes it a lobby, when it is made: a room whose members have seats."
-                                properties:
-                                  capacity:
-                                    description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                                    type: integer
-                                  check_ms:
-                                    description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                                    type: integer
-                                  countdown_ms:
-                                    description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                                    type: integer
-                                  empty_ms:
-                                    description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                                    type: integer
-                                  game_grace_ms:
-                                    description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                                    type: integer
-                                  grace_ms:
-                                    description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                                    type: integer
-                                  launch_ms:
-                                    description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                                    type: integer
-                                  lease_ms:
-                                    description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                                    type: integer
-                                  min_ready:
-                                    description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                                    type: integer
-                                  owner:
-                                    description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                                    type: string
-                                  owner_ms:
-                                    description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                                    type: integer
-                                  server:
-                                    description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                                    type: string
-                                  start:
-                                    description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                                    type: string
-                                  unready_ms:
-                                    description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                                    type: integer
-                                type: object
-                              max_members:
-                                description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                                type: integer
-                              send:
-                                description: "Who may write: members (if absent), moderators or everyone."
-                                enum:
-                                  - members
-                                  - moderators
-                                  - everyone
-                                type: string
-                              slow_ms:
-                                description: The least time between two messages of one member; at most 3,600,000.
-                                type: integer
-                            type: object
-                        type: object
-                      client_id:
-                        description: As given with send.
-                        type: string
-                      count:
-                        description: How many messages there have been up to this one.
-                        type: integer
-                      deleted:
-                        description: The message has no body any more.
-                        type: boolean
-                      edited_at:
-                        description: When the message was edited or deleted last.
-                        type: integer
-                      edits:
-                        description: "Not a message: the one at this offset was edited or deleted. body and deleted are those that it has now."
-                        type: integer
-                      ended:
-                        description: "Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log."
-                        type: boolean
-                      from:
-                        description: "Who wrote it; absent: the application."
-                        type: string
-                      lobby:
-                        additionalProperties: true
-                        description: "Not a message: the lobby stands like this from now on."
-                        properties:
-                          address:
-                            description: Where the game server is.
-                            type: string
-                          backfill:
-                            description: How many more players may join the game.
-                            type: integer
-                          by:
-                            description: "With unready: the number of the seat by which there were too few."
-                            type: integer
-                          capacity:
-                            description: How many seats it has.
-                            type: integer
-                          cause:
-                            description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                            type: string
-                          data:
-                            description: What else it tells the players.
-                          launch:
-                            description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                            type: string
-                          owner_cause:
-                            description: "Why the owner has changed last: created, left, disconnected or given."
-                            type: string
-                          phase:
-                            description: open, ready (the ready check runs), countdown, allocating or in_game
-                            type: string
-                          seats:
-                            description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                            items:
-                              additionalProperties: true
-                              description: Seat is a place in a lobby.
-                              properties:
-                                number:
-                                  description: Seats are numbered in the order in which they were given. No number is given twice.
-                                  type: integer
-                                owner:
-                                  description: Its user owns the lobby.
-                                  type: boolean
-                                ready:
-                                  description: Its user is ready to play.
-                                  type: boolean
-                                state:
-                                  description: taken
-                                  type: string
-                                successor:
-                                  description: Its place among those whom the owner has named, from 1.
-                                  type: integer
-                                until:
-                                  description: "When it is freed, unless something happens before; absent: never."
-                                  type: integer
-                                user:
-                                  description: Whose it is; absent inside a change of members.
-                                  type: string
-                              required:
-                                - number
-                                - state
-                              type: object
-                            type: array
-                          term:
-                            description: Counts its owners.
-                            type: integer
-                          until:
-                            description: When ready, countdown and allocating end.
-                            type: integer
-                        required:
-                          - capacity
-                        type: object
-                      members:
-                        description: "Not a message: what has happened to the members."
-                        items:
-                          additionalProperties: true
-                          description: MemberChange says what somebody is to a room from now on.
-                          properties:
-                            muted_until:
-                              description: Until when it may not write.
-                              type: integer
-                            reason:
-                              description: "Why it has no seat any more: left, kicked, banned or timeout."
-                              type: string
-                            role:
-                              description: "member, moderator or owner; absent: no member any more"
-                              enum:
-                                - member
-                                - moderator
-                                - owner
-                              type: string
-                            seat:
-                              additionalProperties: true
-                              description: "In a lobby: all of its seat from now on; absent: it has none."
-                              properties:
-                                number:
-                                  description: Seats are numbered in the order in which they were given. No number is given twice.
-                                  type: integer
-                                owner:
-                                  description: Its user owns the lobby.
-                                  type: boolean
-                                ready:
-                                  description: Its user is ready to play.
-                                  type: boolean
-                                state:
-                                  description: taken
-                                  type: string
-                                successor:
-                                  description: Its place among those whom the owner has named, from 1.
-                                  type: integer
-                                until:
-                                  description: "When it is freed, unless something happens before; absent: never."
-                                  type: integer
-                                user:
-                                  description: Whose it is; absent inside a change of members.
-                                  type: string
-                              required:
-                                - number
-                                - state
-                              type: object
-                            user:
-                              type: string
-                          required:
-                            - user
-                          type: object
-                        type: array
-                      mentions:
-                        description: As given with send.
-                        items:
-                          type: string
-                        type: array
-                      offset:
-                        description: "Its place in the log. Offsets are dense: whoever sees one that is more than the last + 1 has missed something, and asks history."
-                        type: integer
-                      open:
-                        description: It still grows.
-                        type: boolean
-                      preview:
-                        description: What it shows in lists.
-                        type: string
-                      reacted:
-                        description: "Not a message: the reactions of these messages have changed."
-                        items:
-                          additionalProperties: true
-                          description: Reacted is all reactions that a message has.
-                          properties:
-                            offset:
-                              description: The message.
-                              type: integer
-                            reactions:
-                              items:
-                                additionalProperties: true
-                                description: Reaction is how many members have put one key on a message.
-                                properties:
-                                  count:
-                                    type: integer
-                                  key:
-                                    type: string
-                                  mine:
-                                    description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
-                                    type: boolean
-                                required:
-                                  - key
-                                  - count
-                                type: object
-                              type: array
-                            room:
-                              description: Absent inside an entry.
-                              type: string
-                          required:
-                            - offset
-                          type: object
-                        type: array
-                      reactions:
-                        items:
-                          additionalProperties: true
-                          description: Reaction is how many members have put one key on a message.
-                          properties:
-                            count:
-                              type: integer
-                            key:
-                              type: string
-                            mine:
-                              description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
-                              type: boolean
-                          required:
-                            - key
-                            - count
-                          type: object
-                        type: array
-                      replies:
-                        description: How many replies it has had.
-                        type: integer
-                      reply_number:
-                        description: "With reply_to: how many replies that one has had, with this one."
-                        type: integer
-                      reply_to:
-                        description: As given with send.
-                        type: integer
-                      room:
-                        type: string
-                      text:
-                        description: What was added by append. When it ends an entry with edits has all of it.
-                        type: string
-                    required:
-                      - room
-                      - offset
-                      - at
-                    type: object
-                  mentions:
-                    description: How many of them mention the user.
-                    type: integer
-                  read:
-                    description: How far the user has read.
-                    type: integer
-                  room:
-                    type: string
-                  settings:
-                    additionalProperties: true
-                    description: How the user keeps it.
-                    properties:
-                      hidden:
-                        description: The user does not want to see it in the list.
-                        type: boolean
-                      marked:
-                        description: The user has marked it as unread.
-                        type: boolean
-                      muted_until:
-                        description: Until when the user does not want to be disturbed by it.
-                        type: integer
-                    type: object
-                  ticks:
-                    additionalProperties: true
-                    description: Present if the room has receipts.
-                    properties:
-                      delivered:
-                        description: A device of each has got all up to here.
-                        type: integer
-                      read:
-                        description: Each has read all up to here.
-                        type: integer
-                      room:
-                        type: string
-                    type: object
-                  unread:
-                    description: How many messages of others lie behind that.
-                    type: integer
-                  user:
-                    description: The other user, if the room is one that two have for themselves.
-                    type: string
-                required:
-                  - room
-                type: object
+                $ref: "#/components/schemas/muster.v1.Conversation"
           description: OK
         default:
           content:
@@ -6717,434 +5219,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                properties:
-                  conversations:
-                    items:
-                      additionalProperties: true
-                      description: "Conversation is a room that lasts, as one of its members sees it. In a push what is absent has not changed: there is epoch with all that comes from the room, or settings, or both."
-                      properties:
-                        acked:
-                          description: "With ticks: how far the room knows that this user has got it. Say more by ack."
-                          type: integer
-                        at:
-                          description: When something was said last, or the room was made.
-                          type: integer
-                        epoch:
-                          description: "Of the log: see the room."
-                          type: string
-                        gone:
-                          description: The user does not belong to it any more; nothing else is said then.
-                          type: boolean
-                        head:
-                          description: The last offset of the log.
-                          type: integer
-                        large:
-                          description: "It has more than 1,000 members. Sessions that have not entered it are not sent its entries, but this object: every 5 s while something is said, and at once when their user is mentioned by name."
-                          type: boolean
-                        last:
-                          additionalProperties: true
-                          description: The last message, without its body.
-                          properties:
-                            asks:
-                              description: "Not a message: whom it is from asks to join."
-                              type: boolean
-                            at:
-                              description: When it was stored.
-                              type: integer
-                            body:
-                              description: What the message says now.
-                            changed:
-                              additionalProperties: true
-                              description: "Not a message: settings or document have changed, by this much. The other parts of the document are not told of here."
-                              properties:
-                                document:
-                                  additionalProperties: true
-                                  description: "RoomDocument is what an application keeps with a room: JSON objects."
-                                  properties:
-                                    members:
-                                      description: For members; at most 16 KiB, as the others.
-                                    owner:
-                                      description: For the owner.
-                                    public:
-                                      description: For all who may know of the room; at most 2 KiB.
-                                    server:
-                                      description: For the application alone.
-                                  type: object
-                                settings:
-                                  additionalProperties: true
-                                  description: RoomSettings are who may do what in a room. What is absent stays as it is, or as it is by default.
-                                  properties:
-                                    closed:
-                                      description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
-                                      type: boolean
-                                    enter:
-                                      description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
-                                      enum:
-                                        - members
-                                        - moderators
-                                        - everyone
-                                      type: string
-                                    history:
-                                      description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
-                                      enum:
-                                        - all
-                                        - since_join
-                                      type: string
-                                    join:
-                                      description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
-                                      enum:
-                                        - invite
-                                        - ask
-                                        - friends
-                                        - everyone
-                                      type: string
-                                    keep_bytes:
-                                      description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
-                                      type: integer
-                                    keep_ms:
-                                      description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
-                                      type: integer
-                                    lobby:
-                                      additionalProperties: true
-                                      description: "Makes it a lobby, when it is made: a room whose members have seats."
-                                      properties:
-                                        capacity:
-                                          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
-                                          type: integer
-                                        check_ms:
-                                          description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
-                                          type: integer
-                                        countdown_ms:
-                                          description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
-                                          type: integer
-                                        empty_ms:
-                                          description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
-                                          type: integer
-                                        game_grace_ms:
-                                          description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
-                                          type: integer
-                                        grace_ms:
-                                          description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
-                                          type: integer
-                                        launch_ms:
-                                          description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
-                                          type: integer
-                                        lease_ms:
-                                          description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
-                                          type: integer
-                                        min_ready:
-                                          description: "How many players have to be ready; absent or 0: all. Spectators never count."
-                                          type: integer
-                                        owner:
-                                          description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
-                                          type: string
-                                        owner_ms:
-                                          description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
-                                          type: integer
-                                        server:
-                                          description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
-                                          type: string
-                                        start:
-                                          description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
-                                          type: string
-                                        unready_ms:
-                                          description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
-                                          type: integer
-                                      type: object
-                                    max_members:
-                                      description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
-                                      type: integer
-                                    send:
-                                      description: "Who may write: members (if absent), moderators or everyone."
-                                      enum:
-                                        - members
-                                        - moderators
-                                        - everyone
-                                      type: string
-                                    slow_ms:
-                                      description: The least time between two messages of one member; at most 3,600,000.
-                                      type: integer
-                                  type: object
-                              type: object
-                            client_id:
-                              description: As given with send.
-                              type: string
-                            count:
-                              description: How many messages there have been up to this one.
-                              type: integer
-                            deleted:
-                              description: The message has no body any more.
-                              type: boolean
-                            edited_at:
-                              description: When the message was edited or deleted last.
-                              type: integer
-                            edits:
-                              description: "Not a message: the one at this offset was edited or deleted. body and deleted are those that it has now."
-                              type: integer
-                            ended:
-                              description: "Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log."
-                              type: boolean
-                            from:
-                              description: "Who wrote it; absent: the application."
-                              type: string
-                            lobby:
-                              additionalProperties: true
-                              description: "Not a message: the lobby stands like this from now on."
-                              properties:
-                                address:
-                                  description: Where the game server is.
-                                  type: string
-                                backfill:
-                                  description: How many more players may join the game.
-                                  type: integer
-                                by:
-                                  description: "With unready: the number of the seat by which there were too few."
-                                  type: integer
-                                capacity:
-                                  description: How many seats it has.
-                                  type: integer
-                                cause:
-                                  description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
-                                  type: string
-                                data:
-                                  description: What else it tells the players.
-                                launch:
-                                  description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
-                                  type: string
-                                owner_cause:
-                                  description: "Why the owner has changed last: created, left, disconnected or given."
-                                  type: string
-                                phase:
-                                  description: open, ready (the ready check runs), countdown, allocating or in_game
-                                  type: string
-                                seats:
-                                  description: All of them, by number. Absent in an entry of the log, whose members say which have changed.
-                                  items:
-                                    additionalProperties: true
-                                    description: Seat is a place in a lobby.
-                                    properties:
-                                      number:
-                                        description: Seats are numbered in the order in which they were given. No number is given twice.
-                                        type: integer
-                                      owner:
-                                        description: Its user owns the lobby.
-                                        type: boolean
-                                      ready:
-                                        description: Its user is ready to play.
-                                        type: boolean
-                                      state:
-                                        description: taken
-                                        type: string
-                                      successor:
-                                        description: Its place among those whom the owner has named, from 1.
-                                        type: integer
-                                      until:
-                                        description: "When it is freed, unless something happens before; absent: never."
-                                        type: integer
-                                      user:
-                                        description: Whose it is; absent inside a change of members.
-                                        type: string
-                                    required:
-                                      - number
-                                      - state
-                                    type: object
-                                  type: array
-                                term:
-                                  description: Counts its owners.
-                                  type: integer
-                                until:
-                                  description: When ready, countdown and allocating end.
-                                  type: integer
-                              required:
-                                - capacity
-                              type: object
-                            members:
-                              description: "Not a message: what has happened to the members."
-                              items:
-                                additionalProperties: true
-                                description: MemberChange says what somebody is to a room from now on.
-                                properties:
-                                  muted_until:
-                                    description: Until when it may not write.
-                                    type: integer
-                                  reason:
-                                    description: "Why it has no seat any more: left, kicked, banned or timeout."
-                                    type: string
-                                  role:
-                                    description: "member, moderator or owner; absent: no member any more"
-                                    enum:
-                                      - member
-                                      - moderator
-                                      - owner
-                                    type: string
-                                  seat:
-                                    additionalProperties: true
-                                    description: "In a lobby: all of its seat from now on; absent: it has none."
-                                    properties:
-                                      number:
-                                        description: Seats are numbered in the order in which they were given. No number is given twice.
-                                        type: integer
-                                      owner:
-                                        description: Its user owns the lobby.
-                                        type: boolean
-                                      ready:
-                                        description: Its user is ready to play.
-                                        type: boolean
-                                      state:
-                                        description: taken
-                                        type: string
-                                      successor:
-                                        description: Its place among those whom the owner has named, from 1.
-                                        type: integer
-                                      until:
-                                        description: "When it is freed, unless something happens before; absent: never."
-                                        type: integer
-                                      user:
-                                        description: Whose it is; absent inside a change of members.
-                                        type: string
-                                    required:
-                                      - number
-                                      - state
-                                    type: object
-                                  user:
-                                    type: string
-                                required:
-                                  - user
-                                type: object
-                              type: array
-                            mentions:
-                              description: As given with send.
-                              items:
-                                type: string
-                              type: array
-                            offset:
-                              description: "Its place in the log. Offsets are dense: whoever sees one that is more than the last + 1 has missed something, and asks history."
-                              type: integer
-                            open:
-                              description: It still grows.
-                              type: boolean
-                            preview:
-                              description: What it shows in lists.
-                              type: string
-                            reacted:
-                              description: "Not a message: the reactions of these messages have changed."
-                              items:
-                                additionalProperties: true
-                                description: Reacted is all reactions that a message has.
-                                properties:
-                                  offset:
-                                    description: The message.
-                                    type: integer
-                                  reactions:
-                                    items:
-                                      additionalProperties: true
-                                      description: Reaction is how many members have put one key on a message.
-                                      properties:
-                                        count:
-                                          type: integer
-                                        key:
-                                          type: string
-                                        mine:
-                                          description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
-                                          type: boolean
-                                      required:
-                                        - key
-                                        - count
-                                      type: object
-                                    type: array
-                                  room:
-                                    description: Absent inside an entry.
-                                    type: string
-                                required:
-                                  - offset
-                                type: object
-                              type: array
-                            reactions:
-                              items:
-                                additionalProperties: true
-                                description: Reaction is how many members have put one key on a message.
-                                properties:
-                                  count:
-                                    type: integer
-                                  key:
-                                    type: string
-                                  mine:
-                                    description: "This user is one of them. The push messages is the same for all and never says so: keep what you know."
-                                    type: boolean
-                                required:
-                                  - key
-                                  - count
-                                type: object
-                              type: array
-                            replies:
-                              description: How many replies it has had.
-                              type: integer
-                            reply_number:
-                              description: "With reply_to: how many replies that one has had, with this one."
-                              type: integer
-                            reply_to:
-                              description: As given with send.
-                              type: integer
-                            room:
-                              type: string
-                            text:
-                              description: What was added by append. When it ends an entry with edits has all of it.
-                              type: string
-                          required:
-                            - room
-                            - offset
-                            - at
-                          type: object
-                        mentions:
-                          description: How many of them mention the user.
-                          type: integer
-                        read:
-                          description: How far the user has read.
-                          type: integer
-                        room:
-                          type: string
-                        settings:
-                          additionalProperties: true
-                          description: How the user keeps it.
-                          properties:
-                            hidden:
-                              description: The user does not want to see it in the list.
-                              type: boolean
-                            marked:
-                              description: The user has marked it as unread.
-                              type: boolean
-                            muted_until:
-                              description: Until when the user does not want to be disturbed by it.
-                              type: integer
-                          type: object
-                        ticks:
-                          additionalProperties: true
-                          description: Present if the room has receipts.
-                          properties:
-                            delivered:
-                              description: A device of each has got all up to here.
-                              type: integer
-                            read:
-                              description: Each has read all up to here.
-                              type: integer
-                            room:
-                              type: string
-                          type: object
-                        unread:
-                          description: How many messages of others lie behind that.
-                          type: integer
-                        user:
-                          description: The other user, if the room is one that two have for themselves.
-                          type: string
-                      required:
-                        - room
-                      type: object
-                    type: array
-                  more:
-                    description: There are more after the last one.
-                    type: boolean
-                type: object
+                $ref: "#/components/schemas/muster.v1.ConversationsReply"
           description: OK
         default:
           content:
@@ -7645,61 +5720,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                properties:
-                  messages:
-                    description: The earliest first.
-                    items:
-                      additionalProperties: true
-                      description: ScheduledMessage is a message for later.
-                      properties:
-                        failed:
-                          description: Why the room has refused it when it was due.
-                          type: string
-                        send:
-                          additionalProperties: true
-                          description: Send writes a message into a room. The answer says that it is stored for good.
-                          properties:
-                            body:
-                              description: A JSON value of at most 16 KiB.
-                            client_id:
-                              description: A UUIDv7 or ULID with the server's time, made when it is first sent. The same id again within 24 h is the same message; one older than 24 h, or more than 10 min ahead, is refused with ID_EXPIRED.
-                              type: string
-                            due:
-                              description: "When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled."
-                              type: integer
-                            mentions:
-                              description: "Members whom it is for above all; at most 50. Who is none is left out. \"room\" stands for all members: in a room of up to 100 everybody may say it, in a larger one its moderators."
-                              items:
-                                type: string
-                              type: array
-                            open:
-                              description: It has a text beside its body, which grows by append. A room has at most 32 such at a time.
-                              type: boolean
-                            preview:
-                              description: What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
-                              type: string
-                            read:
-                              description: "The last entry that was shown when this was written: as by read."
-                              type: integer
-                            reply_to:
-                              description: The offset of the message that this one answers.
-                              type: integer
-                            room:
-                              type: string
-                            user:
-                              description: "Instead of room: the room that this user and the other have for themselves. It is made with the first message."
-                              type: string
-                          required:
-                            - room
-                            - client_id
-                            - body
-                          type: object
-                      required:
-                        - send
-                      type: object
-                    type: array
-                type: object
+                $ref: "#/components/schemas/muster.v1.ScheduledReply"
           description: OK
         default:
           content:
@@ -7772,61 +5793,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                properties:
-                  messages:
-                    description: The earliest first.
-                    items:
-                      additionalProperties: true
-                      description: ScheduledMessage is a message for later.
-                      properties:
-                        failed:
-                          description: Why the room has refused it when it was due.
-                          type: string
-                        send:
-                          additionalProperties: true
-                          description: Send writes a message into a room. The answer says that it is stored for good.
-                          properties:
-                            body:
-                              description: A JSON value of at most 16 KiB.
-                            client_id:
-                              description: A UUIDv7 or ULID with the server's time, made when it is first sent. The same id again within 24 h is the same message; one older than 24 h, or more than 10 min ahead, is refused with ID_EXPIRED.
-                              type: string
-                            due:
-                              description: "When it is to appear, at most a year ahead, in a conversation that the user has: see scheduled."
-                              type: integer
-                            mentions:
-                              description: "Members whom it is for above all; at most 50. Who is none is left out. \"room\" stands for all members: in a room of up to 100 everybody may say it, in a larger one its moderators."
-                              items:
-                                type: string
-                              type: array
-                            open:
-                              description: It has a text beside its body, which grows by append. A room has at most 32 such at a time.
-                              type: boolean
-                            preview:
-                              description: What lists of conversations show of it, as plain text; at most 256 characters. They never show a body.
-                              type: string
-                            read:
-                              description: "The last entry that was shown when this was written: as by read."
-                              type: integer
-                            reply_to:
-                              description: The offset of the message that this one answers.
-                              type: integer
-                            room:
-                              type: string
-                            user:
-                              description: "Instead of room: the room that this user and the other have for themselves. It is made with the first message."
-                              type: string
-                          required:
-                            - room
-                            - client_id
-                            - body
-                          type: object
-                      required:
-                        - send
-                      type: object
-                    type: array
-                type: object
+                $ref: "#/components/schemas/muster.v1.ScheduledReply"
           description: OK
         default:
           content:
@@ -7919,14 +5886,7 @@ paths:
           content:
             application/json:
               schema:
-                additionalProperties: true
-                properties:
-                  key:
-                    description: The public VAPID key, in base64url.
-                    type: string
-                required:
-                  - key
-                type: object
+                $ref: "#/components/schemas/muster.v1.WebpushKeyReply"
           description: OK
         default:
           content:
