@@ -25,7 +25,7 @@ type rule struct {
 var rules = map[string]rule{
 	".":               {},
 	"actors/core":     {thirdParty: []string{"google.golang.org/protobuf"}},
-	"actors/lobby":    {module: []string{"actors/core", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf"}},
+	"actors/lobby":    {module: []string{"actors/core", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
 	"actors/chat":     {module: []string{"actors/core", "actors/lobby", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
 	"actors/presence": {module: []string{"actors/core", "node/config", "clients/wire"}},
 	"actors/room":     {module: []string{"actors/core"}},

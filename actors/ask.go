@@ -63,6 +63,11 @@ func (s *shardActor) ask(e presence.Edge, a *link.Ask, now time.Time) {
 		s.askSights(answer, a.GetApp(), w.Sights, now)
 	case *link.Ask_Naming:
 		s.askNaming(answer, a.GetApp(), w.Naming)
+	case *link.Ask_Erased:
+		s.askErased(e, answer, a.GetApp(), w.Erased, now)
+		return
+	case *link.Ask_Lobby:
+		s.askLobby(answer, presence.Key{App: a.GetApp(), User: w.Lobby}, now)
 	case *link.Ask_Consent:
 		s.askConsent(answer, a.GetApp(), w.Consent, now)
 	case *link.Ask_Viewers:

@@ -13,6 +13,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/eventstream"
 
+	"muster/actors/chat"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/room"
@@ -243,6 +244,8 @@ type Stats struct {
 	Unreachable  atomic.Uint64 // leases that lapsed
 	Users, Rooms atomic.Int64  // gauges: resident activations
 	Own          atomic.Int64  // of rooms that last, and lists of conversations
+
+	Lobbies [chat.Counts]atomic.Uint64
 
 	Proposals   atomic.Uint64 // taken by the store
 	Refused     atomic.Uint64 // not taken: another leader, too many, no room

@@ -82,7 +82,7 @@ func (s *shardActor) toOwn(m *link.Up, act *link.Act, now time.Time) {
 		s.refuseAct(m, core.BadRequest, "no such command or room in this shard")
 		return
 	}
-	if code, why := s.canKeep(changes(in.Wire)); code != link.Code_OK {
+	if code, why := s.canTake(of, &in); code != link.Code_OK {
 		s.refuseAct(m, core.Code(code), why)
 		return
 	}
@@ -176,7 +176,7 @@ func acted(m *link.Up, r chat.Reply) *link.Down {
 	}
 	out := &link.Acted{
 		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
-		Refused: r.Refused,
+		Refused: r.Refused, Data: r.Data,
 	}
 	if r.Wire != nil {
 		out.Reply, _ = proto.Marshal(r.Wire) // its texts came as UTF-8
@@ -219,6 +219,7 @@ func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 	if !out.Wait {
 		result.reply = acted(m.up, out.Reply)
 	}
+	s.noteLobby(a, &out, result.reply)
 	if out.Awaits() && result.reply != nil {
 		s.hold(m.up, result.reply, owed, now)
 		result.reply = nil
@@ -306,7 +307,7 @@ func said(a *activation, user string, p *wire.Push) *link.RoomSaid {
 // keepOwn makes what an actor changes of its rows durable, with what it tells others, and returns the proposal that
 // what follows must wait for; 0: none.
 func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now time.Time) (uint64, error) {
-	writes := row.Puts(nil, a.name(), out.Puts)
+	writes := indexed(row.Puts(nil, a.name(), out.Puts), a.key, out.Index)
 	if t := m.up.GetTransfer(); t != nil && !out.Again {
 		writes = append(writes, row.Taken(t.GetSource(), t.GetGeneration(), t.GetSeq(), out.Reply.Code))
 	}
@@ -316,7 +317,7 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 	if out.Due != 0 {
 		writes = append(writes, row.Expiry(out.Due, a.name()))
 	}
-	if len(writes) == 0 {
+	if len(writes)+len(out.Letters) == 0 {
 		return 0, nil
 	}
 	p, u := &proposal{byCommand: true, whole: true, writes: writes}, &userRecords{queue: s.queueOf(a)}
@@ -324,6 +325,7 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 		t.To.App = a.key.App
 		s.proposeTold(p, a.name(), t.To, t.What, now)
 	}
+	s.proposeLetters(p, a.name(), out.Letters, now)
 	s.proposeRoomEvents(p, a.key, out.Said)
 	s.proposePushes(p, a.key, out.Pushes, now)
 	s.showUncommitted(p, 0)

@@ -127,7 +127,10 @@ func (h *hub) ask(m *apiCall) {
 		m.reply <- nil
 		return
 	}
-	n := h.expect(m.up.Shard, long, func(d *link.Down) { m.reply <- d })
+	n := h.expect(m.up.Shard, long, func(d *link.Down) {
+		h.full.note(h.edge.clock(), m.up.GetAct(), nil, d)
+		m.reply <- d
+	})
 	if !setCall(m.up, n) {
 		h.answered(n, nil)
 		return

@@ -224,6 +224,7 @@ func (h *hub) askHere(m *questions) {
 			}
 		}
 		call := h.expect(up.Shard, long, func(d *link.Down) {
+			h.full.note(h.edge.clock(), up.GetAct(), c, d)
 			switch bad := refusalOf(d); {
 			case left == 0: // refused already
 			case bad != nil:
@@ -237,7 +238,9 @@ func (h *hub) askHere(m *questions) {
 			}
 		})
 		setCall(up, call)
-		if !h.up(up.Shard, up) {
+		if known := h.full.answer(h.edge.clock(), up.GetAct(), c); known != nil {
+			h.answered(call, known)
+		} else if !h.up(up.Shard, up) {
 			h.answered(call, nil)
 		}
 	}

@@ -32,6 +32,7 @@ type hub struct {
 	late       map[*socket][]*wire.CastPush // what waits for those who do not keep up
 	batches    map[presence.Key]roomBatch   // by room, …
 	sayAt      int64                        // … and when they are due, clock ms; 0: in this turn
+	full       fullLobbies
 	connects   connectQueue
 	answers    answers
 

@@ -55,6 +55,8 @@ func registerCore(r prometheus.Registerer, stats *actors.Stats) {
 	gauge("transfers", "Changes told to another shard whose outcome is not known yet.", &stats.Transfers)
 	gauge("users_resident", "Resident user actors.", &stats.Users)
 	gauge("rooms_resident", "Resident room actors.", &stats.Rooms)
+	gauge("own_resident", "Resident actors of rooms that last, lobbies, lists and the like.", &stats.Own)
+	registerLobbies(r, stats)
 	r.MustRegister(newTimed("read_back_seconds", "Time to read a passivated user back and activate it.", actors.ReadBackBuckets[:],
 		func(i int) uint64 { return stats.ReadBackIn[i].Load() }, &stats.ReadBackNanos))
 }

@@ -71,6 +71,10 @@ type Output struct {
 	Due    int64 // Unix ms: give the actor Input.Due then; 0: it needs none, or has one
 	NotDue int64 // an earlier Due that does not count any more
 
+	Letters []Letter // are made durable with Puts
+	Index   []Naming // so is this
+	Counts  []Count
+
 	Withheld bool     // not all may see Said: they have to read the log instead
 	Narrowed bool     // anybody who is there may not be admitted any more, …
 	Lowered  []string // … or just these
@@ -88,7 +92,9 @@ func (o *Output) Awaits() bool {
 type Reply struct {
 	Code    core.Code
 	Message string
-	WaitMs  int64 // with a refusal: the same may succeed then
+	WaitMs  int64  // with a refusal: the same may succeed then
+	Data    string // with a refusal: JSON for the client
+	ToAll   bool   // with Full: whoever asks the same gets the same, but for Room.Inside
 	Wire    *wire.Reply
 	Refused []string // users who have met the limit that Message names; for all others it is done
 }

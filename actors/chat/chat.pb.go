@@ -53,6 +53,8 @@ type Head struct {
 	ReactedAt     int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // … and when the last such entry was written
 	Growing       []*Growing             `protobuf:"bytes,24,rep,name=growing,proto3" json:"growing,omitempty"`
 	Receipts      bool                   `protobuf:"varint,25,opt,name=receipts,proto3" json:"receipts,omitempty"`                   // there is a row of them
+	Brief         bool                   `protobuf:"varint,26,opt,name=brief,proto3" json:"brief,omitempty"`                         // it is a lobby that is no conversation, …
+	IdsFrom       int64                  `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`      // … and has no client ids of before this time, Unix ms
 	NextRound     *Round                 `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"` // for push: the one that is planned, …
 	Round         *Round                 `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                          // … the one that is under way, …
 	RoundAt       int64                  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`      // … and when the last one began
@@ -263,6 +265,20 @@ func (x *Head) GetReceipts() bool {
 		return x.Receipts
 	}
 	return false
+}
+
+func (x *Head) GetBrief() bool {
+	if x != nil {
+		return x.Brief
+	}
+	return false
+}
+
+func (x *Head) GetIdsFrom() int64 {
+	if x != nil {
+		return x.IdsFrom
+	}
+	return 0
 }
 
 func (x *Head) GetNextRound() *Round {
@@ -503,6 +519,7 @@ type Entry struct {
 	Skip          uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`                                  // an entry further back of whom it is from, so that long ways are few steps
 	LastReply     uint64                 `protobuf:"varint,8,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`       // to this message
 	ReplyBefore   uint64                 `protobuf:"varint,9,opt,name=reply_before,json=replyBefore,proto3" json:"reply_before,omitempty"` // to the same message as this one
+	Cause         string                 `protobuf:"bytes,20,opt,name=cause,proto3" json:"cause,omitempty"`                                // in a lobby, of what is no message: the command, or timer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -598,6 +615,13 @@ func (x *Entry) GetReplyBefore() uint64 {
 		return x.ReplyBefore
 	}
 	return 0
+}
+
+func (x *Entry) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
 }
 
 // Sent says which entry a client id has become.
@@ -1278,7 +1302,7 @@ var File_actors_chat_chat_proto protoreflect.FileDescriptor
 
 const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x16actors/chat/push.proto\x1a\x19clients/wire/muster.proto\"\xe5\x05\n" +
+	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x16actors/chat/push.proto\x1a\x19clients/wire/muster.proto\"\x96\x06\n" +
 	"\x04Head\x12\x12\n" +
 	"\x04made\x18\x01 \x01(\x03R\x04made\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x14\n" +
@@ -1308,7 +1332,9 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
 	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12.\n" +
 	"\agrowing\x18\x18 \x03(\v2\x14.muster.chat.GrowingR\agrowing\x12\x1a\n" +
-	"\breceipts\x18\x19 \x01(\bR\breceipts\x121\n" +
+	"\breceipts\x18\x19 \x01(\bR\breceipts\x12\x14\n" +
+	"\x05brief\x18\x1a \x01(\bR\x05brief\x12\x19\n" +
+	"\bids_from\x18\x1b \x01(\x03R\aidsFrom\x121\n" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
@@ -1337,7 +1363,7 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x16\n" +
 	"\x06newest\x18\x14 \x01(\fR\x06newest\x12\x16\n" +
 	"\x06number\x18\x15 \x01(\rR\x06number\x12\x12\n" +
-	"\x04told\x18\x16 \x01(\x04R\x04told\"\xf7\x01\n" +
+	"\x04told\x18\x16 \x01(\x04R\x04told\"\x8d\x02\n" +
 	"\x05Entry\x12*\n" +
 	"\x04said\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\x04said\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\x12\x10\n" +
@@ -1348,7 +1374,8 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x04skip\x18\a \x01(\x04R\x04skip\x12\x1d\n" +
 	"\n" +
 	"last_reply\x18\b \x01(\x04R\tlastReply\x12!\n" +
-	"\freply_before\x18\t \x01(\x04R\vreplyBefore\"^\n" +
+	"\freply_before\x18\t \x01(\x04R\vreplyBefore\x12\x14\n" +
+	"\x05cause\x18\x14 \x01(\tR\x05cause\"^\n" +
 	"\x04Sent\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +

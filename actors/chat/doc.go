@@ -46,5 +46,8 @@
 //	round.go, pusher.go     who has not read; what becomes of that
 //	decide.go, token.go     the rule of push; whose a push token is
 //	lobby.go                a room with seats
+//	lobby.go, brief.go      a room with seats; one that is no conversation
+//	lobby_seats.go          how seats are taken, changed and held
+//	lobby_explain.go        what operators see of a lobby
 //	rows.go, chat.proto     what is stored
 package chat

@@ -4,6 +4,8 @@ import (
 	"math"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/core"
 	"muster/clients/wire"
 )
@@ -26,6 +28,14 @@ func (s *step) end() Reply {
 	case !s.may(me, Owner):
 		return refuse(core.Denied, "only the owner ends a room")
 	}
+	s.close()
+	return done
+}
+
+// close ends a room that was made.
+func (s *step) close() {
+	brief := s.head.Brief
+	s.countLobby(LobbyEnded)
 	s.out.Said = append(s.out.Said, &wire.RoomMessage{
 		Room: s.id, Offset: s.head.Offset + 1, From: s.in.User, At: uint64(s.now), Count: s.head.Count, Ended: true,
 	})
@@ -36,14 +46,40 @@ func (s *step) end() Reply {
 		s.out.Puts = append(s.out.Puts, l.End()...)
 	}
 	s.empty()
-	s.head.Ended, s.out.Narrowed = s.now, true
+	s.head.Ended, s.head.Brief, s.out.Narrowed = s.now, brief, true
 	s.put(settingsRow(), nil)
 	s.put(documentRow(), nil)
 	s.put(marksRow(), nil)
-	s.dropRange(entryRow(0), entryRow(math.MaxUint64))
-	s.dropRange(keysRow(0, 0), keysRow(math.MaxUint64, 0))
+	s.dropAll(entryRow(0), entryRow(math.MaxUint64))
+	s.dropAll(keysRow(0, 0), keysRow(math.MaxUint64, 0))
+	if brief {
+		s.dropAll(idsAt(0), idsAt(s.now+2*idAhead.Milliseconds()))
+	}
 	s.letGo()
-	return done
+}
+
+// fewRows is up to how many are removed one by one: each range that was removed slows the reads of a whole store.
+const fewRows = 256
+
+// dropAll is dropRange for rows that may be few.
+func (s *step) dropAll(from, through core.Row) {
+	var rows []core.Row
+	for _, p := range s.out.Puts { // which the rows do not show yet
+		if p.Kind == from.Kind && p.Value != nil && from.ID <= p.ID && p.ID <= through.ID {
+			rows = append(rows, p.Row)
+		}
+	}
+	s.rows.Each(from, through, func(at core.Row, _ func(proto.Message)) bool {
+		rows = append(rows, at)
+		return len(rows) <= fewRows
+	})
+	if len(rows) > fewRows {
+		s.dropRange(from, through)
+		return
+	}
+	for _, at := range rows {
+		s.put(at, nil)
+	}
 }
 
 // empty makes the room one that was never made.
@@ -64,12 +100,19 @@ func (s *step) letGo() {
 		n++
 		return n < tellAtOnce
 	})
-	switch free := s.head.Ended + takenFor.Milliseconds(); {
-	case n > 0:
+	free := s.head.Ended + takenFor.Milliseconds()
+	if s.head.Brief {
+		free = s.head.Ended + briefFor
+	}
+	switch {
+	case n == tellAtOnce:
 		s.wakeAt(s.now + 1)
 	case s.now < free:
 		s.wakeAt(free)
 	default:
+		if s.head.Brief {
+			s.out.Counts = append(s.out.Counts, LobbyForgotten)
+		}
 		s.empty()
 		s.put(headRow(), nil)
 		return

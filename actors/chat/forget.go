@@ -53,12 +53,18 @@ func (s *step) leaveUnnamed(user string, m *Member) {
 	}
 	named := m.Named
 	changes, status := s.withSeats(s.leave(user))
-	m.Named, s.out.Tells = named, nil // its list of conversations is gone, too
-	if len(changes) > 0 {
-		s.named = s.named[1:]
-		told := blank(s.add(&wire.RoomMessage{Members: changes[1:], Lobby: status}, &Member{}).Said)
-		told.Members, s.out.Said[0] = changes, told
+	m.Named = named
+	s.out.Index = slices.DeleteFunc(s.out.Index, func(n Naming) bool { return n.User == user })
+	s.out.Tells = slices.DeleteFunc(s.out.Tells, func(t Tell) bool { return t.To.User == user }) // all of it is gone
+	if len(changes) == 0 && status == nil {
+		return
 	}
+	others := slices.Clone(changes)
+	if i := slices.IndexFunc(changes, func(c *wire.MemberChange) bool { return c.User == user }); i >= 0 {
+		others, s.named = slices.Delete(others, i, i+1), slices.Delete(s.named, i, i+1)
+	}
+	told := blank(s.add(&wire.RoomMessage{Members: others, Lobby: status}, &Member{}).Said)
+	told.Members, told.Lobby, s.out.Said[0] = changes, status, told
 }
 
 // follow visits the entries of a chain from the one at on, at most as many as are left. change tells the one before. at

@@ -11,7 +11,8 @@ import (
 func (s *step) invited() bool {
 	inside := func(user string) bool { return s.member(user).role() != NoRole }
 	join := s.settings.Join
-	return join == "everyone" || join == "ask" || join == "friends" && slices.ContainsFunc(s.in.Friends, inside)
+	return s.expected() || join == "everyone" || join == "ask" ||
+		join == "friends" && slices.ContainsFunc(s.in.Friends, inside)
 }
 
 // join makes the caller a member, or notes that it asks to be one.
@@ -23,16 +24,21 @@ func (s *step) join() (r Reply) {
 	case s.two():
 		return fixed()
 	case me.role() != NoRole:
+		r = s.keepData(s.in.Wire.GetRoomJoin().GetData())
+	case !s.in.Backend && me.BannedUntil > s.now && s.seats() != nil:
+		return refuse(core.Banned, "banned from the lobby")
 	case !s.in.Backend && me.BannedUntil > s.now:
 		return refuse(core.Denied, "banned from the room")
 	case !s.in.Backend && s.settings.GetClosed():
 		return refuse(core.Denied, "the room is closed")
 	case s.unwilling(s.in.User):
 		return tooMany()
-	case !s.in.Backend && s.settings.Join == "ask":
+	case !s.in.Backend && s.settings.Join == "ask" && !s.expected():
 		r = s.askToJoin(me)
+	case s.seats() != nil:
+		r = s.takeSeat(s.in.Wire.GetRoomJoin())
 	default:
-		if r = s.admit([]string{s.in.User}); r.Code == core.OK {
+		if r = s.fits(1); r.Code == core.OK {
 			s.log(s.become([]string{s.in.User}, Ordinary, 0))
 		}
 	}
@@ -60,7 +66,7 @@ func (s *step) askToJoin(me *Member) Reply {
 // quit ends the caller's membership, or its request for one.
 func (s *step) quit() Reply {
 	switch me := s.member(s.in.User); {
-	case !s.made() || me.role() == NoRole && !me.Asking:
+	case !s.made() || me.role() == NoRole && !me.Asking && !s.expected():
 		return s.unknown()
 	case s.two():
 		return fixed()

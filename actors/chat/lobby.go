@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"fmt"
 	"slices"
 
 	"muster/actors/core"
@@ -26,13 +27,34 @@ func (s *step) seats() *lobby.Step {
 
 func refusal(r lobby.Refusal) Reply { return Reply{Code: r.Code, Message: r.Message} }
 
+// refusal is that of something that needs seats: it says how many wait for one.
+func (s *step) refusal(r lobby.Refusal) Reply {
+	reply := refusal(r)
+	if r.Code == core.Full {
+		reply.Data = fmt.Sprintf(`{"waiting":%d}`, s.lobby.Waiting())
+		s.countLobby(LobbyFull)
+	}
+	return reply
+}
+
 // admit makes room for some who are no members, or says why there is none.
 func (s *step) admit(users []string) Reply {
 	if over := s.fits(len(users)); over.Code != core.OK || s.seats() == nil {
 		return over
 	}
-	return refusal(s.seats().Take(users))
+	return s.take(lobby.Group(users, ""))
 }
+
+// take gives users the seats of members.
+func (s *step) take(wants []lobby.Want) Reply {
+	if len(wants) > takeAtOnce {
+		return refuse(core.Limit, "a lobby takes at most %d members in one command", takeAtOnce)
+	}
+	return s.refusal(s.seats().Take(wants))
+}
+
+// takeAtOnce keeps a step within one proposal.
+const takeAtOnce = 500
 
 // unseat frees the seat of somebody who is no member any more.
 func (s *step) unseat(user string, banned bool) {
@@ -53,6 +75,7 @@ func (s *step) withSeats(changes []*wire.MemberChange) ([]*wire.MemberChange, *w
 	if l == nil {
 		return changes, nil
 	}
+	s.callNext()
 	for _, user := range l.Changed() {
 		switch member := s.member(user).role() != NoRole; {
 		case !member && l.Member(user):
@@ -63,14 +86,17 @@ func (s *step) withSeats(changes []*wire.MemberChange) ([]*wire.MemberChange, *w
 	}
 	for _, user := range l.Changed() {
 		if !slices.ContainsFunc(changes, func(c *wire.MemberChange) bool { return c.User == user }) {
+			s.remember(user, s.member(user))
 			changes = append(changes, s.name(user, s.member(user)))
-			s.put(memberRow(user), s.member(user))
 		}
 	}
 	for _, c := range changes {
 		l.Describe(c)
 	}
 	puts, status := l.Flush()
+	if len(changes) > 0 || status != nil {
+		s.checkLobby()
+	}
 	s.out.Puts = append(s.out.Puts, puts...)
 	return changes, status
 }
@@ -89,6 +115,8 @@ func (s *step) allowsLobby(m *wire.LobbySettings) Reply {
 		return Reply{}
 	case s.seats() == nil:
 		return refuse(core.BadRequest, "room.set.settings.lobby: a room is a lobby from its start, or never")
+	case m.Conversation != nil && *m.Conversation == s.head.Brief:
+		return refuse(core.BadRequest, "room.set.settings.lobby.conversation: it stays as it was made")
 	}
 	return refusal(s.seats().Allows(m))
 }

@@ -17,9 +17,8 @@ func (s *step) create(m *wire.RoomCreate) Reply {
 		return s.created()
 	case s.head.Ended != 0:
 		return s.unknown()
-	case s.unwilling(s.in.User):
-		return tooMany()
 	}
+	s.begin(m.Settings)
 	var owner []string
 	if s.in.User != "" {
 		owner = []string{s.in.User}
@@ -27,15 +26,31 @@ func (s *step) create(m *wire.RoomCreate) Reply {
 	others := slices.DeleteFunc(unique(m.Members), func(user string) bool {
 		return user == s.in.User || s.unwilling(user)
 	})
-	s.begin(m.Settings)
-	if over := s.admit(append(owner, others...)); over.Code != core.OK {
+	if refused := s.furnish(m, others); refused.Code != core.OK {
 		s.empty()
-		s.out.Puts = nil
-		return over
+		*s.out = Output{}
+		return refused
 	}
 	members, status := s.withSeats(append(s.become(owner, Owner, 0), s.become(others, Ordinary, 0)...))
 	s.add(&wire.RoomMessage{Members: members, Lobby: status}, &Member{})
+	s.countLobby(LobbyMade)
 	return s.created()
+}
+
+// furnish gives a new room its document and seats, or says why it cannot be made.
+func (s *step) furnish(m *wire.RoomCreate, others []string) Reply {
+	if s.unwilling(s.in.User) {
+		return tooMany()
+	}
+	if m.Document != nil {
+		if refused := s.changeDocument(m.Document, &Member{Role: uint32(Owner)}); refused.Code != core.OK {
+			return refused
+		}
+	}
+	if over := s.fits(len(others) + min(len(s.in.User), 1)); over.Code != core.OK || s.seats() == nil {
+		return over
+	}
+	return s.firstSeats(m, others)
 }
 
 // begin gives a new room the settings of its kind, and then those that were asked for.
@@ -43,6 +58,7 @@ func (s *step) begin(asked *wire.RoomSettings) {
 	s.head.Made = s.now
 	proto.Merge(s.settings, s.in.Defaults)
 	s.apply(asked)
+	s.head.Brief = s.settings.Lobby != nil && !s.settings.Lobby.GetConversation()
 }
 
 func (s *step) created() Reply {
@@ -56,7 +72,7 @@ func (s *step) apply(m *wire.RoomSettings) *wire.RoomSettings {
 		atMost(m.KeepBytes, s.in.Defaults.GetKeepBytes(), keepBytes)
 		atMost(m.MaxMembers, s.in.Defaults.GetMaxMembers(), MaxMembers)
 	}
-	proto.Merge(s.settings, m)
+	wire.ChangeSettings(s.settings, m)
 	s.put(settingsRow(), s.settings)
 	return m
 }
@@ -78,6 +94,11 @@ func (s *step) get() Reply {
 // state is the room as the caller knows it.
 func (s *step) state() *wire.RoomState {
 	s.logSeats()
+	return s.snapshot()
+}
+
+// snapshot is state where nothing waits to be logged.
+func (s *step) snapshot() *wire.RoomState {
 	me := s.member(s.in.User)
 	r := &wire.RoomState{
 		Room: s.id, Members: s.head.Members, Role: me.role().word(), Settings: s.settings,
@@ -88,7 +109,9 @@ func (s *step) state() *wire.RoomState {
 		r.Head, r.Count, r.Ver = s.head.Offset, s.head.Count, s.head.Ver
 	}
 	if l := s.seats(); l != nil && s.may(me, Ordinary) {
-		r.Lobby = l.Snapshot()
+		r.Lobby, r.Self = l.Snapshot(), l.Self(s.in.User)
+	} else if l != nil {
+		r.Place = uint32(l.Place(s.in.User))
 	}
 	return r
 }

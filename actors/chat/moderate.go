@@ -11,6 +11,9 @@ import (
 
 // unwilling reports that a user does not want the caller to make it a member. Who has asked for that does.
 func (s *step) unwilling(user string) bool {
+	if user == s.in.User && s.head.Brief { // it counts for no limit of conversations
+		return false
+	}
 	m := s.member(user)
 	return m.role() == NoRole && !m.Asking && slices.Contains(s.in.Unwilling, user)
 }

@@ -8,18 +8,18 @@ import (
 // once does a command with a client id that writes no message. Doing it twice in a row would change nothing, but a copy
 // that has waited in a frozen edge comes after what its sender did next: a quit after the join that followed.
 func (s *step) once() Reply {
-	at, sent := sentRow(s.in.User, s.in.ID), &Sent{}
-	switch known := s.made() && s.rows.Get(at, sent); {
+	sent := &Sent{}
+	switch known := s.made() && s.rows.Get(s.idRow(), sent); {
 	case known && sent.Digest != s.in.Digest:
 		return reused()
 	case known:
 		return s.doneBefore(sent)
-	case idExpired(s.in.ID, s.now):
-		return expired()
+	case s.idExpired():
+		return s.expired()
 	}
 	r := s.command()
 	if r.Code == core.OK {
-		s.put(at, &Sent{At: s.now, Digest: s.in.Digest, Partly: len(r.Refused) > 0})
+		s.keepID(&Sent{At: s.now, Digest: s.in.Digest, Partly: len(r.Refused) > 0})
 	}
 	return r
 }
@@ -42,6 +42,8 @@ func (s *step) doneBefore(sent *Sent) Reply {
 		r.Body = &wire.Reply_RoomRemove{RoomRemove: state}
 	case *wire.Command_RoomSet:
 		r.Body = &wire.Reply_RoomSet{RoomSet: state}
+	case *wire.Command_LobbyReserve:
+		r.Body = &wire.Reply_LobbyReserve{LobbyReserve: state}
 	case *wire.Command_React:
 		offset := m.React.Offset
 		all := withOwn(s.message(offset, s.member(s.in.User)).GetSaid().GetReactions(), s.ownKeys(offset))

@@ -13,6 +13,9 @@ func (s *step) read(m *wire.Read) Reply {
 	if !s.made() || by.role() == NoRole {
 		return s.unknown()
 	}
+	if s.head.Brief {
+		return noConversation()
+	}
 	if s.readTo(by, m.Offset) {
 		s.put(memberRow(s.in.User), by)
 		s.mark(0)
@@ -105,7 +108,7 @@ func (e *Entry) counts() bool {
 // Conversation is the room as a user sees it in a list.
 func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
 	by := &Member{}
-	if !r.made() || r.settings.GetClosed() || !rows.Get(memberRow(user), by) || by.role() == NoRole {
+	if !r.made() || r.settings.GetClosed() || r.head.Brief || !rows.Get(memberRow(user), by) || by.role() == NoRole {
 		return &wire.Conversation{Room: r.id, Gone: true}
 	}
 	return r.conversation(user, by, rows)

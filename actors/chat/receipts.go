@@ -39,7 +39,7 @@ func (r *Room) markOf(user string, rows core.Rows) *Mark {
 
 // ticks are what a member was told last; nil: the room has no receipts.
 func (r *Room) ticks(user string, rows core.Rows) *wire.Ticks {
-	if r.head.Members > maxMarks {
+	if r.head.Members > maxMarks || r.head.Brief {
 		return nil
 	}
 	m := r.markOf(user, rows)
@@ -82,7 +82,7 @@ func (s *step) ack(m *wire.Ack) Reply {
 // mark shows how far the caller has got and read, to those who may see that.
 func (s *step) mark(delivered uint64) {
 	v := s.in.Viewers
-	if v == nil || v.Invisible || s.head.Members > maxMarks {
+	if v == nil || v.Invisible || s.head.Members > maxMarks || s.head.Brief {
 		return
 	}
 	if !s.head.Receipts {
@@ -156,6 +156,8 @@ func (s *step) receipts(m *wire.Receipts) Reply {
 	switch {
 	case !s.made() || !s.may(me, Ordinary):
 		return s.unknown()
+	case s.head.Brief:
+		return noConversation()
 	case s.head.Members > maxMarks:
 		return refuse(core.Limit, "a room of more than %d members has no receipts", maxMarks)
 	}

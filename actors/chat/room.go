@@ -67,7 +67,7 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 		s.due()
 	case in.Told != nil:
 		out.Reply = s.told()
-	case in.ID != ID{} && wire.WrittenBy(in.Wire) == nil:
+	case in.ID != ID{} && wire.WrittenBy(in.Wire) == nil && in.Wire.GetRoomCreate() == nil:
 		out.Reply = s.once()
 	default:
 		out.Reply = s.command()
@@ -93,6 +93,12 @@ func (s *step) command() Reply {
 		return s.removeMembers(m.RoomRemove)
 	case *wire.Command_RoomMute:
 		return s.mute(m.RoomMute)
+	case *wire.Command_LobbySeat:
+		return s.reseat(m.LobbySeat)
+	case *wire.Command_LobbyReserve:
+		return s.reserve(m.LobbyReserve)
+	case *wire.Command_LobbyInvite:
+		return s.invite(m.LobbyInvite)
 	case *wire.Command_RoomEnd:
 		return s.end()
 	case *wire.Command_RoomMembers:
@@ -136,8 +142,9 @@ type step struct {
 	rows core.Rows
 	out  *Output
 
-	named     []uint64    // for the next entry
-	lobbyStep *lobby.Step // see seats
+	changed   *wire.RoomDocument // in this step, which the rows do not show yet
+	named     []uint64           // for the next entry
+	lobbyStep *lobby.Step        // see seats
 }
 
 func (s *step) put(at core.Row, v proto.Message) {
@@ -169,7 +176,7 @@ func (s *step) add(m *wire.RoomMessage, by *Member) *Entry {
 	s.head.At, s.head.First = s.now, max(s.head.First, 1)
 	m.Room, m.Offset, m.From, m.At, m.Count = s.id, s.head.Offset, s.in.User, uint64(s.now), s.head.Count
 	e := &Entry{Said: m, Before: by.Last, Own: by.Sent, Named: s.named, Skip: by.Skip}
-	s.named = nil
+	s.named, e.Cause = nil, s.cause(m)
 	by.Last = m.Offset
 	if by.Entries++; by.Entries%skipEvery == 0 {
 		by.Skip = m.Offset

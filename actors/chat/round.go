@@ -32,7 +32,7 @@ func (s *step) plan(at int64) *Round {
 
 // planMessage is for the message that was just written. A large room tells only of those that mention somebody.
 func (s *step) planMessage(mentions bool) {
-	if !s.in.Push || s.Large() && !mentions {
+	if !s.in.Push || s.head.Brief || s.Large() && !mentions {
 		return
 	}
 	if r := s.plan(s.now + roundAfter); r.Fresh == 0 {
@@ -42,7 +42,7 @@ func (s *step) planMessage(mentions bool) {
 
 // planDeleted is for a message that pushes may have shown.
 func (s *step) planDeleted(e *Entry) {
-	if s.in.Push && e.counts() && (!s.Large() || len(e.Said.Mentions) > 0) {
+	if s.in.Push && !s.head.Brief && e.counts() && (!s.Large() || len(e.Said.Mentions) > 0) {
 		r := s.plan(s.now + roundAfter)
 		r.Deleted = latest(r.Deleted, e.Said.Offset)
 	}

@@ -15,9 +15,10 @@ type ID = [16]byte
 
 // idExpired reports that nobody can know whether an id has come before.
 func idExpired(id ID, now int64) bool {
-	made := int64(binary.BigEndian.Uint64(id[:8]) >> 16)
-	return made < now-idAge.Milliseconds() || made > now+idAhead.Milliseconds()
+	return timeOf(id) < now-idAge.Milliseconds() || timeOf(id) > now+idAhead.Milliseconds()
 }
+
+func timeOf(id ID) int64 { return int64(binary.BigEndian.Uint64(id[:8]) >> 16) }
 
 func expired() Reply {
 	return refuse(core.IDExpired, "the client id is older than 24h, or too far ahead")
@@ -49,7 +50,7 @@ func (s *step) post(m *wire.Send, by *Member) Reply {
 		s.out.Wait = true
 		return Reply{}
 	}
-	moved := m.Read != 0 && by.role() != NoRole && s.readTo(by, m.Read)
+	moved := m.Read != 0 && by.role() != NoRole && !s.head.Brief && s.readTo(by, m.Read)
 	if by.At = s.now; !blocked {
 		s.head.Count, s.head.Last, by.Sent = s.head.Count+1, s.head.Offset+1, by.Sent+1
 	}
@@ -89,7 +90,7 @@ func (s *step) mentioned(users []string) (members []string) {
 func (s *step) again(clientID string) (Reply, bool) {
 	sent := &Sent{}
 	newest := s.member(s.in.User).Newest
-	known := (newest == nil || bytes.Compare(s.in.ID[:], newest) <= 0) && s.rows.Get(sentRow(s.in.User, s.in.ID), sent)
+	known := (newest == nil || bytes.Compare(s.in.ID[:], newest) <= 0) && s.rows.Get(s.idRow(), sent)
 	switch {
 	case known && sent.At < s.head.Made:
 		return refuse(core.IDExpired, "the client id is of a room that has ended"), true
@@ -97,8 +98,8 @@ func (s *step) again(clientID string) (Reply, bool) {
 		return reused(), true
 	case sent.Offset != 0:
 		return s.sent(clientID, sent), true
-	case idExpired(s.in.ID, s.now):
-		return expired(), true
+	case s.idExpired():
+		return s.expired(), true
 	}
 	return Reply{}, false
 }
@@ -106,13 +107,17 @@ func (s *step) again(clientID string) (Reply, bool) {
 // sign keeps the row of the caller, who writes an entry. The list of one who does not belong to the room learns of it:
 // an erasure begins there.
 func (s *step) sign(by *Member) {
-	if s.in.User == "" {
-		return
+	if s.in.User != "" {
+		s.remember(s.in.User, by)
 	}
-	if by.Last == 0 && by.Named == 0 {
-		s.tellList(s.in.User, by)
+}
+
+// remember keeps the row of somebody whom the room is about to name.
+func (s *step) remember(user string, m *Member) {
+	if m.Last == 0 && m.Named == 0 {
+		s.tellList(user, m)
 	}
-	s.put(memberRow(s.in.User), by)
+	s.put(memberRow(user), m)
 }
 
 // write appends an entry of whoever asks; nobody else sees it if it is hidden. The row of its author leads to it for
@@ -126,7 +131,7 @@ func (s *step) write(m *wire.RoomMessage, by *Member, hidden bool) Reply {
 	}
 	sent := &Sent{Offset: s.head.Offset, At: s.now, Digest: s.in.Digest}
 	if s.in.ID != (ID{}) {
-		s.put(sentRow(s.in.User, s.in.ID), sent)
+		s.keepID(sent)
 		by.Newest = []byte(max(string(by.Newest), string(s.in.ID[:])))
 	}
 	return s.sent(m.ClientId, sent)

@@ -32,7 +32,9 @@ var parts = [...]part{
 // document is what somebody with a role may see of it; nil: nothing.
 func (s *step) document(as Role) *wire.RoomDocument {
 	all := &wire.RoomDocument{}
-	if !s.rows.Get(documentRow(), all) {
+	if s.changed != nil {
+		proto.Merge(all, s.changed)
+	} else if !s.rows.Get(documentRow(), all) {
 		return nil
 	}
 	return s.visible(all, as)
@@ -65,12 +67,9 @@ func (s *step) set(m *wire.RoomSet) Reply {
 	}
 	told := &wire.RoomChange{}
 	if m.Document != nil {
-		all := &wire.RoomDocument{}
-		s.rows.Get(documentRow(), all)
-		if refused := s.patch(all, m.Document, me); refused.Code != core.OK {
+		if refused := s.changeDocument(m.Document, me); refused.Code != core.OK {
 			return refused
 		}
-		s.put(documentRow(), all)
 		told.Document = &wire.RoomDocument{Public: m.Document.Public, Members: m.Document.Members}
 	}
 	if m.Settings != nil {
@@ -80,13 +79,7 @@ func (s *step) set(m *wire.RoomSet) Reply {
 	s.head.Ver = s.head.Offset + 1
 	s.sign(me)
 	s.add(&wire.RoomMessage{RoomChange: told}, me)
-	r := s.hasSet()
-	for _, p := range s.out.Puts {
-		if d, ok := p.Value.(*wire.RoomDocument); ok { // which the rows do not show yet
-			r.Wire.GetRoomSet().Document = s.visible(proto.CloneOf(d), me.role())
-		}
-	}
-	return r
+	return s.hasSet()
 }
 
 // changeSettings is apply for a room that is in use.
@@ -94,6 +87,9 @@ func (s *step) changeSettings(m *wire.RoomSettings) *wire.RoomSettings {
 	closed := s.settings.GetClosed()
 	m = s.apply(m)
 	s.out.Narrowed = m.Enter != ""
+	if m.Lobby != nil {
+		s.seats().Adapt()
+	}
 	if m.KeepMs != nil || m.KeepBytes != nil {
 		s.wakeAt(s.now + 1)
 	}
@@ -108,8 +104,10 @@ func (s *step) hasSet() Reply {
 	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomSet{RoomSet: s.state()}}}
 }
 
-// patch changes the parts of a document.
-func (s *step) patch(all, by *wire.RoomDocument, me *Member) Reply {
+// changeDocument patches its parts.
+func (s *step) changeDocument(by *wire.RoomDocument, me *Member) Reply {
+	all := &wire.RoomDocument{}
+	s.rows.Get(documentRow(), all)
 	for _, p := range parts {
 		change, of := *p.of(by), p.of(all)
 		if change == "" {
@@ -129,5 +127,7 @@ func (s *step) patch(all, by *wire.RoomDocument, me *Member) Reply {
 			return refuse(core.Limit, "the %s part of a room's document has at most %d bytes", p.name, p.most)
 		}
 	}
+	s.changed = all
+	s.put(documentRow(), all)
 	return Reply{}
 }

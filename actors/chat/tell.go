@@ -30,6 +30,10 @@ func (s *step) refused(t *Tell) {
 
 // tell tells a user's list of conversations.
 func (s *step) tell(user string, what *Told) {
+	if s.head.Brief {
+		s.index(user, !what.Ended)
+		return
+	}
 	s.out.Tells = append(s.out.Tells, Tell{core.Actor{Kind: ListKind, Key: core.Key{User: user}}, what})
 }
 

@@ -2121,6 +2121,8 @@ type Acted struct {
 	Refused       []string               `protobuf:"bytes,7,rep,name=refused,proto3" json:"refused,omitempty"`              // users whose rows met a limit, which message names
 	Reply         []byte                 `protobuf:"bytes,8,opt,name=reply,proto3" json:"reply,omitempty"`                  // to command: a wire.Reply
 	WaitMs        uint64                 `protobuf:"varint,9,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"` // with a refusal: the same may succeed then
+	Data          string                 `protobuf:"bytes,20,opt,name=data,proto3" json:"data,omitempty"`                   // with a refusal: JSON for the client
+	Inside        []uint32               `protobuf:"fixed32,21,rep,packed,name=inside,proto3" json:"inside,omitempty"`      // with FULL, if all get the same answer but some: Mark of each of those
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2216,6 +2218,20 @@ func (x *Acted) GetWaitMs() uint64 {
 		return x.WaitMs
 	}
 	return 0
+}
+
+func (x *Acted) GetData() string {
+	if x != nil {
+		return x.Data
+	}
+	return ""
+}
+
+func (x *Acted) GetInside() []uint32 {
+	if x != nil {
+		return x.Inside
+	}
+	return nil
 }
 
 type ContactAct struct {
@@ -6726,6 +6742,8 @@ type Ask struct {
 	//	*Ask_Consent
 	//	*Ask_Viewers
 	//	*Ask_Vapid
+	//	*Ask_Erased
+	//	*Ask_Lobby
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6906,6 +6924,24 @@ func (x *Ask) GetVapid() *Vapid {
 	return nil
 }
 
+func (x *Ask) GetErased() *Erased {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Erased); ok {
+			return x.Erased
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetLobby() string {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Lobby); ok {
+			return x.Lobby
+		}
+	}
+	return ""
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -6962,6 +6998,14 @@ type Ask_Vapid struct {
 	Vapid *Vapid `protobuf:"bytes,22,opt,name=vapid,proto3,oneof"`
 }
 
+type Ask_Erased struct {
+	Erased *Erased `protobuf:"bytes,30,opt,name=erased,proto3,oneof"`
+}
+
+type Ask_Lobby struct {
+	Lobby string `protobuf:"bytes,31,opt,name=lobby,proto3,oneof"` // how it stands and why, as JSON
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -6988,6 +7032,63 @@ func (*Ask_Viewers) isAsk_What() {}
 
 func (*Ask_Vapid) isAsk_What() {}
 
+func (*Ask_Erased) isAsk_What() {}
+
+func (*Ask_Lobby) isAsk_What() {}
+
+// Erased has the lobbies of a shard forget a user, whose own shard does not know of them.
+type Erased struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Messages      bool                   `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"` // and all that it has said
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Erased) Reset() {
+	*x = Erased{}
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Erased) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Erased) ProtoMessage() {}
+
+func (x *Erased) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Erased.ProtoReflect.Descriptor instead.
+func (*Erased) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *Erased) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Erased) GetMessages() bool {
+	if x != nil {
+		return x.Messages
+	}
+	return false
+}
+
 // Vapid asks VapidShard for the cluster's key of Web Push.
 type Vapid struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6998,7 +7099,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7010,7 +7111,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7023,7 +7124,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -7043,7 +7144,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7055,7 +7156,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7068,7 +7169,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -7097,7 +7198,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7109,7 +7210,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7122,7 +7223,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -7158,7 +7259,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7170,7 +7271,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7183,7 +7284,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Consent) GetBy() string {
@@ -7218,7 +7319,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7230,7 +7331,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7243,7 +7344,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Naming) GetUser() string {
@@ -7272,7 +7373,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7284,7 +7385,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7297,7 +7398,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -7332,7 +7433,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7344,7 +7445,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7357,7 +7458,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -7392,7 +7493,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7404,7 +7505,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7417,7 +7518,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -7452,7 +7553,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7464,7 +7565,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7477,7 +7578,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -7512,7 +7613,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7524,7 +7625,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7537,7 +7638,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -7614,7 +7715,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7626,7 +7727,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7639,7 +7740,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -7673,7 +7774,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7685,7 +7786,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7698,7 +7799,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Explain) GetUser() string {
@@ -7741,7 +7842,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7753,7 +7854,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7766,7 +7867,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -8058,7 +8159,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aviewers\x18\" \x01(\v2\x14.muster.link.ViewersR\aviewers\x12\x12\n" +
 	"\x04body\x18# \x01(\tR\x04body\x12\x18\n" +
 	"\apreview\x18$ \x01(\tR\apreviewB\x06\n" +
-	"\x04what\"\xa2\x02\n" +
+	"\x04what\"\xce\x02\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -8068,7 +8169,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\acontact\x18\x06 \x01(\v2\x17.muster.link.ContactRowR\acontact\x12\x18\n" +
 	"\arefused\x18\a \x03(\tR\arefused\x12\x14\n" +
 	"\x05reply\x18\b \x01(\fR\x05reply\x12\x17\n" +
-	"\await_ms\x18\t \x01(\x04R\x06waitMs\"8\n" +
+	"\await_ms\x18\t \x01(\x04R\x06waitMs\x12\x12\n" +
+	"\x04data\x18\x14 \x01(\tR\x04data\x12\x16\n" +
+	"\x06inside\x18\x15 \x03(\aR\x06inside\"8\n" +
 	"\n" +
 	"ContactAct\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
@@ -8457,7 +8560,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x1a\n" +
 	"\badmitted\x18\x03 \x03(\tR\badmitted\x12\x1a\n" +
-	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\x80\x05\n" +
+	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\xc7\x05\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -8475,8 +8578,13 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06naming\x120\n" +
 	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsent\x12\x1a\n" +
 	"\aviewers\x18\x15 \x01(\tH\x00R\aviewers\x12*\n" +
-	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapidB\x06\n" +
-	"\x04what\"!\n" +
+	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x12-\n" +
+	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12\x16\n" +
+	"\x05lobby\x18\x1f \x01(\tH\x00R\x05lobbyB\x06\n" +
+	"\x04what\"8\n" +
+	"\x06Erased\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1a\n" +
+	"\bmessages\x18\x02 \x01(\bR\bmessages\"!\n" +
 	"\x05Vapid\x12\x18\n" +
 	"\aprivate\x18\x01 \x01(\bR\aprivate\"<\n" +
 	"\bVapidKey\x12\x16\n" +
@@ -8614,7 +8722,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 78)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),               // 0: muster.link.Code
 	(Cause)(0),              // 1: muster.link.Cause
@@ -8682,20 +8790,21 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Following)(nil),       // 63: muster.link.Following
 	(*Admission)(nil),       // 64: muster.link.Admission
 	(*Ask)(nil),             // 65: muster.link.Ask
-	(*Vapid)(nil),           // 66: muster.link.Vapid
-	(*VapidKey)(nil),        // 67: muster.link.VapidKey
-	(*Viewers)(nil),         // 68: muster.link.Viewers
-	(*Consent)(nil),         // 69: muster.link.Consent
-	(*Naming)(nil),          // 70: muster.link.Naming
-	(*Sights)(nil),          // 71: muster.link.Sights
-	(*ContactsPage)(nil),    // 72: muster.link.ContactsPage
-	(*EventsPage)(nil),      // 73: muster.link.EventsPage
-	(*LettersPage)(nil),     // 74: muster.link.LettersPage
-	(*Event)(nil),           // 75: muster.link.Event
-	(*OnlinePage)(nil),      // 76: muster.link.OnlinePage
-	(*Explain)(nil),         // 77: muster.link.Explain
-	(*Answer)(nil),          // 78: muster.link.Answer
-	nil,                     // 79: muster.link.Answer.CountsEntry
+	(*Erased)(nil),          // 66: muster.link.Erased
+	(*Vapid)(nil),           // 67: muster.link.Vapid
+	(*VapidKey)(nil),        // 68: muster.link.VapidKey
+	(*Viewers)(nil),         // 69: muster.link.Viewers
+	(*Consent)(nil),         // 70: muster.link.Consent
+	(*Naming)(nil),          // 71: muster.link.Naming
+	(*Sights)(nil),          // 72: muster.link.Sights
+	(*ContactsPage)(nil),    // 73: muster.link.ContactsPage
+	(*EventsPage)(nil),      // 74: muster.link.EventsPage
+	(*LettersPage)(nil),     // 75: muster.link.LettersPage
+	(*Event)(nil),           // 76: muster.link.Event
+	(*OnlinePage)(nil),      // 77: muster.link.OnlinePage
+	(*Explain)(nil),         // 78: muster.link.Explain
+	(*Answer)(nil),          // 79: muster.link.Answer
+	nil,                     // 80: muster.link.Answer.CountsEntry
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	5,   // 0: muster.link.Up.attach:type_name -> muster.link.Attach
@@ -8724,7 +8833,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	54,  // 23: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	59,  // 24: muster.link.Down.room:type_name -> muster.link.RoomReply
 	60,  // 25: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	78,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
+	79,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
 	22,  // 27: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	16,  // 28: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	47,  // 29: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -8748,7 +8857,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	19,  // 47: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	20,  // 48: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	14,  // 49: muster.link.Act.import:type_name -> muster.link.Import
-	68,  // 50: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	69,  // 50: muster.link.Act.viewers:type_name -> muster.link.Viewers
 	0,   // 51: muster.link.Acted.code:type_name -> muster.link.Code
 	18,  // 52: muster.link.Acted.published:type_name -> muster.link.Published
 	15,  // 53: muster.link.Acted.contact:type_name -> muster.link.ContactRow
@@ -8791,27 +8900,28 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	58,  // 90: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	58,  // 91: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
 	0,   // 92: muster.link.Following.code:type_name -> muster.link.Code
-	76,  // 93: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	77,  // 94: muster.link.Ask.explain:type_name -> muster.link.Explain
-	72,  // 95: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	73,  // 96: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	74,  // 97: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	71,  // 98: muster.link.Ask.sights:type_name -> muster.link.Sights
-	70,  // 99: muster.link.Ask.naming:type_name -> muster.link.Naming
-	69,  // 100: muster.link.Ask.consent:type_name -> muster.link.Consent
-	66,  // 101: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	0,   // 102: muster.link.Answer.code:type_name -> muster.link.Code
-	42,  // 103: muster.link.Answer.rows:type_name -> muster.link.Row
-	79,  // 104: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	15,  // 105: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	75,  // 106: muster.link.Answer.events:type_name -> muster.link.Event
-	68,  // 107: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	67,  // 108: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	109, // [109:109] is the sub-list for method output_type
-	109, // [109:109] is the sub-list for method input_type
-	109, // [109:109] is the sub-list for extension type_name
-	109, // [109:109] is the sub-list for extension extendee
-	0,   // [0:109] is the sub-list for field type_name
+	77,  // 93: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	78,  // 94: muster.link.Ask.explain:type_name -> muster.link.Explain
+	73,  // 95: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	74,  // 96: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	75,  // 97: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	72,  // 98: muster.link.Ask.sights:type_name -> muster.link.Sights
+	71,  // 99: muster.link.Ask.naming:type_name -> muster.link.Naming
+	70,  // 100: muster.link.Ask.consent:type_name -> muster.link.Consent
+	67,  // 101: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	66,  // 102: muster.link.Ask.erased:type_name -> muster.link.Erased
+	0,   // 103: muster.link.Answer.code:type_name -> muster.link.Code
+	42,  // 104: muster.link.Answer.rows:type_name -> muster.link.Row
+	80,  // 105: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	15,  // 106: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	76,  // 107: muster.link.Answer.events:type_name -> muster.link.Event
+	69,  // 108: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	68,  // 109: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	110, // [110:110] is the sub-list for method output_type
+	110, // [110:110] is the sub-list for method input_type
+	110, // [110:110] is the sub-list for extension type_name
+	110, // [110:110] is the sub-list for extension extendee
+	0,   // [0:110] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -8903,6 +9013,8 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Consent)(nil),
 		(*Ask_Viewers)(nil),
 		(*Ask_Vapid)(nil),
+		(*Ask_Erased)(nil),
+		(*Ask_Lobby)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -8910,7 +9022,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   78,
+			NumMessages:   79,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -7,5 +7,7 @@
 // # Files
 //
 //	lobby.go, lobby.proto  a lobby, its steps, and what is stored
-//	seats.go               seats are taken and freed
+//	seats.go, types.go     seats are given and freed; teams and spectators
+//	join.go, data.go       who gets in; what members keep with their seats
+//	passes.go              invites, and the waiting line
 package lobby

@@ -13,8 +13,10 @@ import (
 
 // Kinds of rows, among those of the room.
 const (
-	OfHead = 'l'
-	OfSeat = 't' // by user
+	OfHead   = 'l'
+	OfSeat   = 't' // by user
+	OfInvite = 'i' // by user
+	OfPlace  = 'w' // by user
 )
 
 func headRow() core.Row            { return core.Row{Kind: OfHead} }
@@ -22,13 +24,15 @@ func seatRow(user string) core.Row { return core.Row{Kind: OfSeat, ID: user} }
 
 // Lobby is a lobby while it is in use. It is not safe for concurrent use.
 type Lobby struct {
-	head  Head
-	seats map[string]*Seat // all, by user
+	head    Head
+	seats   map[string]*Seat // all, by user
+	invites passes
+	line    passes
 }
 
 // Restore makes a lobby from its rows; without any it is a new one.
 func Restore(rows core.Rows) *Lobby {
-	l := &Lobby{seats: map[string]*Seat{}}
+	l := &Lobby{seats: map[string]*Seat{}, invites: passes{kind: OfInvite}, line: passes{kind: OfPlace}}
 	if !rows.Get(headRow(), &l.head) {
 		return l
 	}
@@ -37,6 +41,8 @@ func Restore(rows core.Rows) *Lobby {
 		read(l.seats[at.ID])
 		return true
 	})
+	l.invites.restore(rows)
+	l.line.restore(rows)
 	return l
 }
 
@@ -48,6 +54,8 @@ type Step struct {
 
 	changed   []string          // users whose seats have changed, in that order
 	reasons   map[string]string // for all of them; why, if they have none any more
+	moved     []string          // those of them who have another type
+	untold    []core.Put        // what has changed besides, and stands in no entry
 	headDirty bool
 }
 
@@ -82,6 +90,7 @@ func (s *Step) Describe(c *wire.MemberChange) {
 
 // Flush returns the rows that have changed, and the status if members have to be told of it.
 func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
+	puts, s.untold, s.moved = s.untold, nil, nil
 	for _, user := range s.changed {
 		put := core.Put{Row: seatRow(user)}
 		if seat := s.seats[user]; seat != nil {
@@ -128,11 +137,13 @@ func (s *Step) Deadline() (at int64) {
 	for _, seat := range s.seats {
 		at = core.Earlier(at, int64(seat.Shown.Until))
 	}
-	return at
+	return core.Earlier(at, core.Earlier(s.invites.deadline(), s.line.deadline()))
 }
 
 // Due does all that has waited for this time.
 func (s *Step) Due() {
+	s.expire(&s.invites)
+	s.expire(&s.line)
 	for _, user := range s.users() {
 		if until := int64(s.seats[user].Shown.Until); until != 0 && until <= s.Now {
 			s.Free(user, Timeout)
@@ -141,10 +152,10 @@ func (s *Step) Due() {
 }
 
 // End removes all rows.
-func (l *Lobby) End() []core.Put {
-	puts := []core.Put{{Row: headRow()}}
-	for _, user := range l.users() {
-		puts = append(puts, core.Put{Row: seatRow(user)})
+func (s *Step) End() []core.Put {
+	for _, user := range slices.Concat(s.users(), s.invites.users(), s.line.users()) {
+		s.Free(user, "")
 	}
-	return puts
+	puts, _ := s.Flush()
+	return append(puts, core.Put{Row: headRow()})
 }

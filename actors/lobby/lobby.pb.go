@@ -29,6 +29,7 @@ type Head struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Status        *wire.Lobby            `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`    // as members were told, without seats
 	Numbers       uint64                 `protobuf:"varint,2,opt,name=numbers,proto3" json:"numbers,omitempty"` // of seats that were given
+	Places        uint64                 `protobuf:"varint,20,opt,name=places,proto3" json:"places,omitempty"`  // in line that were given
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -77,10 +78,18 @@ func (x *Head) GetNumbers() uint64 {
 	return 0
 }
 
+func (x *Head) GetPlaces() uint64 {
+	if x != nil {
+		return x.Places
+	}
+	return 0
+}
+
 // Seat is the place of one user.
 type Seat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shown         *wire.Seat             `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"` // what members see, without the user
+	Self          string                 `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`  // JSON for its user alone
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -122,16 +131,90 @@ func (x *Seat) GetShown() *wire.Seat {
 	return nil
 }
 
+func (x *Seat) GetSelf() string {
+	if x != nil {
+		return x.Self
+	}
+	return ""
+}
+
+// Pass is an invite, or a place in line.
+type Pass struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Type          string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`      // of the seat
+	Until         int64                  `protobuf:"varint,2,opt,name=until,proto3" json:"until,omitempty"`   // Unix ms
+	Number        uint64                 `protobuf:"varint,3,opt,name=number,proto3" json:"number,omitempty"` // the lowest is the first in line
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pass) Reset() {
+	*x = Pass{}
+	mi := &file_actors_lobby_lobby_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pass) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pass) ProtoMessage() {}
+
+func (x *Pass) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_lobby_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pass.ProtoReflect.Descriptor instead.
+func (*Pass) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_lobby_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Pass) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *Pass) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *Pass) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
 var File_actors_lobby_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_lobby_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"J\n" +
+	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"b\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
-	"\anumbers\x18\x02 \x01(\x04R\anumbers\"-\n" +
+	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
+	"\x06places\x18\x14 \x01(\x04R\x06places\"A\n" +
 	"\x04Seat\x12%\n" +
-	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shownB\x15Z\x13muster/actors/lobbyb\x06proto3"
+	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
+	"\x04self\x18\x14 \x01(\tR\x04self\"H\n" +
+	"\x04Pass\x12\x12\n" +
+	"\x04type\x18\x01 \x01(\tR\x04type\x12\x14\n" +
+	"\x05until\x18\x02 \x01(\x03R\x05until\x12\x16\n" +
+	"\x06number\x18\x03 \x01(\x04R\x06numberB\x15Z\x13muster/actors/lobbyb\x06proto3"
 
 var (
 	file_actors_lobby_lobby_proto_rawDescOnce sync.Once
@@ -145,16 +228,17 @@ func file_actors_lobby_lobby_proto_rawDescGZIP() []byte {
 	return file_actors_lobby_lobby_proto_rawDescData
 }
 
-var file_actors_lobby_lobby_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_actors_lobby_lobby_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_actors_lobby_lobby_proto_goTypes = []any{
 	(*Head)(nil),       // 0: muster.lobby.Head
 	(*Seat)(nil),       // 1: muster.lobby.Seat
-	(*wire.Lobby)(nil), // 2: muster.v1.Lobby
-	(*wire.Seat)(nil),  // 3: muster.v1.Seat
+	(*Pass)(nil),       // 2: muster.lobby.Pass
+	(*wire.Lobby)(nil), // 3: muster.v1.Lobby
+	(*wire.Seat)(nil),  // 4: muster.v1.Seat
 }
 var file_actors_lobby_lobby_proto_depIdxs = []int32{
-	2, // 0: muster.lobby.Head.status:type_name -> muster.v1.Lobby
-	3, // 1: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
+	3, // 0: muster.lobby.Head.status:type_name -> muster.v1.Lobby
+	4, // 1: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
 	2, // [2:2] is the sub-list for method output_type
 	2, // [2:2] is the sub-list for method input_type
 	2, // [2:2] is the sub-list for extension type_name
@@ -173,7 +257,7 @@ func file_actors_lobby_lobby_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_lobby_lobby_proto_rawDesc), len(file_actors_lobby_lobby_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -8,8 +8,11 @@ import (
 	"muster/clients/wire"
 )
 
-// Taken is the state of a member's seat.
-const Taken = "taken"
+// States of a seat.
+const (
+	Taken    = "taken"    // by a member
+	Reserved = "reserved" // for somebody who has not joined yet
+)
 
 // Why somebody has no seat any more.
 const (
@@ -17,41 +20,89 @@ const (
 	Kicked  = "kicked"
 	Banned  = "banned"
 	Timeout = "timeout"
+	Revoked = "revoked"
 )
-
-const usualCapacity = 8
-
-func (s *Step) capacity() int { return int(cmp.Or(s.Settings.GetCapacity(), usualCapacity)) }
 
 // Member reports that a user's seat makes it a member of the room.
 func (l *Lobby) Member(user string) bool { return l.seats[user].GetShown().GetState() == Taken }
 
-// Take gives seats to those of some different users who have none: to all of them, or to nobody.
-func (s *Step) Take(users []string) Refusal {
-	users = slices.DeleteFunc(slices.Clone(users), func(user string) bool { return s.seats[user] != nil })
-	if free := s.capacity() - len(s.seats); len(users) > free {
-		return refuse(core.Full, "the lobby has %d free seats of %d", free, s.capacity())
+// Plays reports that a user is a member, and no spectator.
+func (l *Lobby) Plays(user string) bool {
+	return l.Member(user) && l.seats[user].Shown.Type != wire.Spectator
+}
+
+// Members is how many seats make members.
+func (l *Lobby) Members() (n int) {
+	for user := range l.seats {
+		if l.Member(user) {
+			n++
+		}
 	}
-	for _, user := range users {
-		s.head.Numbers++
-		s.seats[user], s.headDirty = &Seat{Shown: &wire.Seat{Number: s.head.Numbers, State: Taken}}, true
-		s.touch(user, "")
+	return n
+}
+
+func (l *Lobby) reserved(user string) bool { return l.seats[user].GetShown().GetState() == Reserved }
+
+// Want is somebody who is to have a seat.
+type Want struct {
+	User string
+	Type string // "": any but that of spectators
+}
+
+// Group is users who want the same.
+func Group(users []string, seatType string) []Want {
+	wants := make([]Want, len(users))
+	for i, user := range users {
+		wants[i] = Want{user, seatType}
+	}
+	return wants
+}
+
+// Take gives the seats of members.
+func (s *Step) Take(wants []Want) Refusal { return s.Give(wants, Taken, 0) }
+
+// Give gives seats in a state to some different users, until a time or with 0 for good: to all of them, or to nobody.
+// A seat that was reserved for one of them is used for that. Who has another one is left as it is.
+func (s *Step) Give(wants []Want, state string, until int64) Refusal {
+	wants = slices.DeleteFunc(slices.Clone(wants), func(w Want) bool {
+		return s.seats[w.User] != nil && !s.reserved(w.User)
+	})
+	for i, w := range wants {
+		wants[i].Type = cmp.Or(w.Type, s.seats[w.User].GetShown().GetType())
+	}
+	if refused := s.place(wants); refused.Code != core.OK {
+		return refused
+	}
+	for _, w := range wants {
+		if s.seats[w.User] == nil {
+			s.head.Numbers++
+			s.seats[w.User], s.headDirty = &Seat{Shown: &wire.Seat{Number: s.head.Numbers}}, true
+		}
+		shown := s.seats[w.User].Shown
+		shown.Type, shown.State, shown.Until = w.Type, state, uint64(until)
+		if s.drop(&s.line, w.User); state != Reserved {
+			s.drop(&s.invites, w.User)
+		}
+		s.touch(w.User, "")
 	}
 	return Refusal{}
 }
 
-// Free takes a user's seat away, if it has one.
+// Free takes a user's seat away, if it has one, with its invite and its place in line.
 func (s *Step) Free(user, reason string) {
+	s.drop(&s.invites, user)
+	s.drop(&s.line, user)
 	if s.seats[user] != nil {
 		delete(s.seats, user)
 		s.touch(user, reason)
 	}
 }
 
-// Allows says why the lobby cannot have other settings.
-func (s *Step) Allows(m *wire.LobbySettings) Refusal {
-	if m != nil && m.Capacity != nil && int(*m.Capacity) < len(s.seats) {
-		return refuse(core.Limit, "capacity: %d seats are taken", len(s.seats))
+// Revoke ends what lets a user in who has not come yet; false: there was nothing.
+func (s *Step) Revoke(user string) bool {
+	had := s.reserved(user) || s.invites.of[user] != nil
+	if had {
+		s.Free(user, Revoked)
 	}
-	return Refusal{}
+	return had
 }

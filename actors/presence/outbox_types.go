@@ -34,6 +34,7 @@ type EntryType uint8
 const (
 	MessageEntry EntryType = iota
 	NotifyEntry            // the answer to NotifyWhen: body is {"user","state"}
+	LobbyEntry             // a lobby tells who may be away
 	entryTypes
 )
 

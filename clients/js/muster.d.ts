@@ -652,6 +652,9 @@ export interface Command {
     append?: Append;
     scheduled?: Scheduled;
     "room.mute"?: RoomMute;
+    "lobby.seat"?: LobbySeat;
+    "lobby.reserve"?: LobbyReserve;
+    "lobby.invite"?: LobbyInvite;
     "webpush.key"?: WebpushKey;
 }
 /** Reply is one server frame: the answer to a command, a push, or, when empty, the server's ping. */
@@ -705,6 +708,9 @@ export interface Reply {
     append?: AppendReply;
     scheduled?: ScheduledReply;
     "room.mute"?: Empty;
+    "lobby.seat"?: Empty;
+    "lobby.reserve"?: RoomState;
+    "lobby.invite"?: Empty;
     "webpush.key"?: WebpushKeyReply;
 }
 export type Empty = Record<string, never>;
@@ -721,7 +727,7 @@ export interface Error {
     retry_after_ms?: number;
     /** Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done. */
     users?: string[];
-    /** Of CONFLICT: what there is now, as the command would have answered. */
+    /** Of CONFLICT: what there is now, as the command would have answered. Of FULL: {"waiting":n}, how many wait in line. */
     data?: unknown;
 }
 /** Connect is the first command of a socket and declares all that the session wants. */
@@ -996,6 +1002,12 @@ export interface RoomCreate {
     settings?: RoomSettings;
     /** Its whole id, such as team:general, instead of kind and client_id. Only an application may say it. */
     room?: string;
+    /** What its document begins with. The part server is the application's. */
+    document?: RoomDocument;
+    /** Of a lobby: the type of this user's seat. */
+    type?: string;
+    /** Of a lobby: what this user keeps with its seat. */
+    data?: MemberData;
 }
 /** RoomGet asks for a room that this user belongs to, or may know of. */
 export interface RoomGet {
@@ -1027,6 +1039,10 @@ export interface RoomState {
     muted_until?: number;
     /** Of a lobby, for its members and the application: how it stands at head. */
     lobby?: Lobby;
+    /** Of a lobby: what this user keeps with its seat for itself. */
+    self?: unknown;
+    /** Of a lobby: this user waits in line, and is the next if this is 1. */
+    place?: number;
 }
 /** RoomDocument is what an application keeps with a room: JSON objects. */
 export interface RoomDocument {
@@ -1078,8 +1094,18 @@ export interface RoomSettings {
 }
 /** LobbySettings are the rules of a lobby. What is absent stays as it is, or as it is by default. */
 export interface LobbySettings {
-    /** How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken. */
+    /** How many seats it has, without those of spectators: 1 to 1,000; if absent as many as its types have, or 8. It cannot be less than are taken. */
     capacity?: number;
+    /** Its teams or parts, at most 32. They replace all that there were; who had a type that is gone gets another. */
+    types?: SeatType[];
+    /** How many seats of the type spectator it has: 0 to 100; if absent 10. */
+    spectators?: number;
+    /** Nobody joins but those for whom a seat is held. Members come back as ever. */
+    locked?: boolean;
+    /** Who joins has to name the same; at most 64 bytes. */
+    build?: string;
+    /** It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made. */
+    conversation?: boolean;
     /** How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000. */
     grace_ms?: number;
     /** The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000. */
@@ -1106,6 +1132,70 @@ export interface LobbySettings {
     launch_ms?: number;
     /** How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000. */
     lease_ms?: number;
+}
+/** SeatType is a team, or a part that some play. */
+export interface SeatType {
+    /** Its name: [A-Za-z0-9._@+=-]{1,32}, but not spectator. */
+    type: string;
+    /** How many seats it has. */
+    capacity: number;
+    /** How many of them are needed. Who names no type gets these first. */
+    min?: number;
+    /** Who chooses it: self (if absent), or owner: moderators and the application. */
+    by?: "self" | "owner";
+}
+/** MemberData changes what a member keeps with its seat, by JSON merge patches (RFC 7386). Both parts have at most 4 KiB together, those of all members 128 KiB. */
+export interface MemberData {
+    /** For all members. */
+    public?: unknown;
+    /** For this user alone. */
+    self?: unknown;
+}
+/** LobbySeat gives seats other types and changes this user's data, all in one change or not at all. */
+export interface LobbySeat {
+    room: string;
+    /** At most 100. Only moderators move others. Two may swap between full teams. */
+    moves?: Move[];
+    data?: MemberData;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
+}
+/** Move gives a seat another type. */
+export interface Move {
+    /** Absent: this user. */
+    user?: string;
+    /** One of the lobby's, or spectator; absent: any but that. */
+    type?: string;
+}
+/** LobbyReserve holds seats for users until they join: for all of them, or FULL. It is for moderators. Who does not want to be added by this user is left out, as with room.add. */
+export interface LobbyReserve {
+    room: string;
+    /** At most 64. A reservation that there is gets the new time. */
+    users: string[];
+    /** Of the seats; absent: any, and the same for all if they fit. */
+    type?: string;
+    /** 1,000 to 120,000; if absent 15,000. */
+    ttl_ms?: number;
+    /** Ends their reservations instead. */
+    end?: boolean;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
+}
+/** LobbyInvite lets users join once, whatever the setting join says, and tells them so by their outboxes. It is for moderators; where join is everyone or friends all members invite, without hold and end. */
+export interface LobbyInvite {
+    room: string;
+    /** At most 64. Who does not want to be added by this user is left out, as with room.add. */
+    users: string[];
+    /** Of their seats; absent: as they choose. */
+    type?: string;
+    /** 10,000 to 604,800,000; if absent 600,000. */
+    ttl_ms?: number;
+    /** Seats are reserved for so long: for all of them, or FULL. */
+    hold?: boolean;
+    /** Revokes their invites instead. */
+    end?: boolean;
+    /** If given, as for send: it is done once, however late a copy of it comes. */
+    client_id?: string;
 }
 /** Lobby is how a lobby stands. */
 export interface Lobby {
@@ -1140,10 +1230,14 @@ export interface Seat {
     user?: string;
     /** Seats are numbered in the order in which they were given. No number is given twice. */
     number: number;
-    /** taken */
+    /** taken, or reserved: its user has not joined yet */
     state: string;
     /** When it is freed, unless something happens before; absent: never. */
     until?: number;
+    /** One of the lobby's types, or spectator; absent: the lobby has none. */
+    type?: string;
+    /** What its user keeps with it for all members. */
+    public?: unknown;
     /** Its user is ready to play. */
     ready?: boolean;
     /** Its user owns the lobby. */
@@ -1156,8 +1250,16 @@ export interface RoomJoin {
     room: string;
     /** If given, as for send: it is done once, however late a copy of it comes. */
     client_id?: string;
+    /** In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type. */
+    type?: string;
+    /** Of the game. A lobby that names another one answers WRONG_BUILD. */
+    build?: string;
+    /** Instead of FULL: wait in line, for 10 minutes from the last such command. The answer has place. When it is this user's turn a seat is reserved for 15 s, and its outbox says so: then it joins again, with a new client_id. */
+    wait?: boolean;
+    /** In a lobby: what this user keeps with its seat. */
+    data?: MemberData;
 }
-/** RoomQuit ends this user's membership. It also takes back a request to join. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member. */
+/** RoomQuit ends this user's membership. It also gives up a request to join, a reservation, an invite and a place in line. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member. */
 export interface RoomQuit {
     room: string;
     /** If given, as for send: it is done once, however late a copy of it comes. */
@@ -1661,7 +1763,7 @@ export interface MemberChange {
     muted_until?: number;
     /** In a lobby: all of its seat from now on; absent: it has none. */
     seat?: Seat;
-    /** Why it has no seat any more: left, kicked, banned or timeout. */
+    /** Why it has no seat any more: left, kicked, banned, timeout or revoked. */
     reason?: string;
 }
 /** Contact changes the relation to one user, as XMPP's roster does: a contact is someone who may see what is for contacts. */
@@ -1800,7 +1902,7 @@ export interface OutboxEntry {
     client_id: string;
     /** Who published it; absent: the application. */
     from?: string;
-    /** message, or notify_when: body is {"user","state"} */
+    /** message; notify_when: body is {"user","state"}; or lobby: body is {"room","event","until"} */
     type: string;
     /** critical, normal or presence */
     class: "critical" | "normal" | "presence";

@@ -240,6 +240,12 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Command_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
+	case *Command_LobbySeat:
+		b = v.LobbySeat.AppendJSON(putKey(b, start, `"lobby.seat":`))
+	case *Command_LobbyReserve:
+		b = v.LobbyReserve.AppendJSON(putKey(b, start, `"lobby.reserve":`))
+	case *Command_LobbyInvite:
+		b = v.LobbyInvite.AppendJSON(putKey(b, start, `"lobby.invite":`))
 	case *Command_WebpushKey:
 		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
 	}
@@ -482,6 +488,21 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_RoomMute{v}
 				f.end("room.mute", v.decodeJSON(d))
 			}
+		case "lobby.seat":
+			if v := new(LobbySeat); f.alone(x.Method == nil, "lobby.seat") {
+				x.Method = &Command_LobbySeat{v}
+				f.end("lobby.seat", v.decodeJSON(d))
+			}
+		case "lobby.reserve":
+			if v := new(LobbyReserve); f.alone(x.Method == nil, "lobby.reserve") {
+				x.Method = &Command_LobbyReserve{v}
+				f.end("lobby.reserve", v.decodeJSON(d))
+			}
+		case "lobby.invite":
+			if v := new(LobbyInvite); f.alone(x.Method == nil, "lobby.invite") {
+				x.Method = &Command_LobbyInvite{v}
+				f.end("lobby.invite", v.decodeJSON(d))
+			}
 		case "webpush.key":
 			if v := new(WebpushKey); f.alone(x.Method == nil, "webpush.key") {
 				x.Method = &Command_WebpushKey{v}
@@ -599,6 +620,12 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Reply_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
+	case *Reply_LobbySeat:
+		b = v.LobbySeat.AppendJSON(putKey(b, start, `"lobby.seat":`))
+	case *Reply_LobbyReserve:
+		b = v.LobbyReserve.AppendJSON(putKey(b, start, `"lobby.reserve":`))
+	case *Reply_LobbyInvite:
+		b = v.LobbyInvite.AppendJSON(putKey(b, start, `"lobby.invite":`))
 	case *Reply_WebpushKey:
 		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
 	}
@@ -850,6 +877,21 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "room.mute") {
 				x.Body = &Reply_RoomMute{v}
 				f.end("room.mute", v.decodeJSON(d))
+			}
+		case "lobby.seat":
+			if v := new(Empty); f.alone(x.Body == nil, "lobby.seat") {
+				x.Body = &Reply_LobbySeat{v}
+				f.end("lobby.seat", v.decodeJSON(d))
+			}
+		case "lobby.reserve":
+			if v := new(RoomState); f.alone(x.Body == nil, "lobby.reserve") {
+				x.Body = &Reply_LobbyReserve{v}
+				f.end("lobby.reserve", v.decodeJSON(d))
+			}
+		case "lobby.invite":
+			if v := new(Empty); f.alone(x.Body == nil, "lobby.invite") {
+				x.Body = &Reply_LobbyInvite{v}
+				f.end("lobby.invite", v.decodeJSON(d))
 			}
 		case "webpush.key":
 			if v := new(WebpushKeyReply); f.alone(x.Body == nil, "webpush.key") {
@@ -1816,6 +1858,9 @@ func (x *RoomCreate) AppendJSON(b []byte) []byte {
 	b = putStrings(b, start, `"members":`, x.Members)
 	b = putMessage(b, start, `"settings":`, x.Settings)
 	b = putString(b, start, `"room":`, x.Room)
+	b = putMessage(b, start, `"document":`, x.Document)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putMessage(b, start, `"data":`, x.Data)
 	return append(b, '}')
 }
 
@@ -1836,6 +1881,18 @@ func (x *RoomCreate) decodeJSON(d *jx.Decoder) error {
 			}
 		case "room":
 			f.str(4, "room", &x.Room)
+		case "document":
+			if v := new(RoomDocument); f.once(5, "document") {
+				x.Document = v
+				f.end("document", v.decodeJSON(d))
+			}
+		case "type":
+			f.str(6, "type", &x.Type)
+		case "data":
+			if v := new(MemberData); f.once(7, "data") {
+				x.Data = v
+				f.end("data", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -1887,6 +1944,8 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"asking":`, x.Asking)
 	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
 	b = putMessage(b, start, `"lobby":`, x.Lobby)
+	b = putRaw(b, start, `"self":`, x.Self)
+	b = putNumber(b, start, `"place":`, x.Place)
 	return append(b, '}')
 }
 
@@ -1929,6 +1988,10 @@ func (x *RoomState) decodeJSON(d *jx.Decoder) error {
 				x.Lobby = v
 				f.end("lobby", v.decodeJSON(d))
 			}
+		case "self":
+			f.raw(13, "self", &x.Self)
+		case "place":
+			number(&f, 14, "place", &x.Place)
 		default:
 			f.skip()
 		}
@@ -2076,6 +2139,11 @@ func (x *LobbySettings) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putOptional(b, start, `"capacity":`, x.Capacity)
+	b = putMessages(b, start, `"types":`, x.Types)
+	b = putOptional(b, start, `"spectators":`, x.Spectators)
+	b = putChoice(b, start, `"locked":`, x.Locked)
+	b = putString(b, start, `"build":`, x.Build)
+	b = putChoice(b, start, `"conversation":`, x.Conversation)
 	b = putOptional(b, start, `"grace_ms":`, x.GraceMs)
 	b = putOptional(b, start, `"game_grace_ms":`, x.GameGraceMs)
 	b = putOptional(b, start, `"unready_ms":`, x.UnreadyMs)
@@ -2098,32 +2166,246 @@ func (x *LobbySettings) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "capacity":
 			optional(&f, 0, "capacity", &x.Capacity)
+		case "types":
+			messages(&f, 1, "types", &x.Types)
+		case "spectators":
+			optional(&f, 2, "spectators", &x.Spectators)
+		case "locked":
+			f.choice(3, "locked", &x.Locked)
+		case "build":
+			f.str(4, "build", &x.Build)
+		case "conversation":
+			f.choice(5, "conversation", &x.Conversation)
 		case "grace_ms":
-			optional(&f, 1, "grace_ms", &x.GraceMs)
+			optional(&f, 6, "grace_ms", &x.GraceMs)
 		case "game_grace_ms":
-			optional(&f, 2, "game_grace_ms", &x.GameGraceMs)
+			optional(&f, 7, "game_grace_ms", &x.GameGraceMs)
 		case "unready_ms":
-			optional(&f, 3, "unready_ms", &x.UnreadyMs)
+			optional(&f, 8, "unready_ms", &x.UnreadyMs)
 		case "empty_ms":
-			optional(&f, 4, "empty_ms", &x.EmptyMs)
+			optional(&f, 9, "empty_ms", &x.EmptyMs)
 		case "owner":
-			f.str(5, "owner", &x.Owner)
+			f.str(10, "owner", &x.Owner)
 		case "owner_ms":
-			optional(&f, 6, "owner_ms", &x.OwnerMs)
+			optional(&f, 11, "owner_ms", &x.OwnerMs)
 		case "start":
-			f.str(7, "start", &x.Start)
+			f.str(12, "start", &x.Start)
 		case "min_ready":
-			optional(&f, 8, "min_ready", &x.MinReady)
+			optional(&f, 13, "min_ready", &x.MinReady)
 		case "check_ms":
-			optional(&f, 9, "check_ms", &x.CheckMs)
+			optional(&f, 14, "check_ms", &x.CheckMs)
 		case "countdown_ms":
-			optional(&f, 10, "countdown_ms", &x.CountdownMs)
+			optional(&f, 15, "countdown_ms", &x.CountdownMs)
 		case "server":
-			f.str(11, "server", &x.Server)
+			f.str(16, "server", &x.Server)
 		case "launch_ms":
-			optional(&f, 12, "launch_ms", &x.LaunchMs)
+			optional(&f, 17, "launch_ms", &x.LaunchMs)
 		case "lease_ms":
-			optional(&f, 13, "lease_ms", &x.LeaseMs)
+			optional(&f, 18, "lease_ms", &x.LeaseMs)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *SeatType) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"capacity":`, x.Capacity)
+	b = putNumber(b, start, `"min":`, x.Min)
+	b = putString(b, start, `"by":`, x.By)
+	return append(b, '}')
+}
+
+func (x *SeatType) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "type":
+			f.str(0, "type", &x.Type)
+		case "capacity":
+			number(&f, 1, "capacity", &x.Capacity)
+		case "min":
+			number(&f, 2, "min", &x.Min)
+		case "by":
+			f.str(3, "by", &x.By)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *MemberData) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putRaw(b, start, `"public":`, x.Public)
+	b = putRaw(b, start, `"self":`, x.Self)
+	return append(b, '}')
+}
+
+func (x *MemberData) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "public":
+			f.raw(0, "public", &x.Public)
+		case "self":
+			f.raw(1, "self", &x.Self)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbySeat) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putMessages(b, start, `"moves":`, x.Moves)
+	b = putMessage(b, start, `"data":`, x.Data)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *LobbySeat) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "moves":
+			messages(&f, 1, "moves", &x.Moves)
+		case "data":
+			if v := new(MemberData); f.once(2, "data") {
+				x.Data = v
+				f.end("data", v.decodeJSON(d))
+			}
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Move) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"type":`, x.Type)
+	return append(b, '}')
+}
+
+func (x *Move) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "user":
+			f.str(0, "user", &x.User)
+		case "type":
+			f.str(1, "type", &x.Type)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyReserve) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putStrings(b, start, `"users":`, x.Users)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
+	b = putBool(b, start, `"end":`, x.End)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *LobbyReserve) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "users":
+			f.strings(1, "users", &x.Users)
+		case "type":
+			f.str(2, "type", &x.Type)
+		case "ttl_ms":
+			number(&f, 3, "ttl_ms", &x.TtlMs)
+		case "end":
+			f.boolean(4, "end", &x.End)
+		case "client_id":
+			f.str(5, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyInvite) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putStrings(b, start, `"users":`, x.Users)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
+	b = putBool(b, start, `"hold":`, x.Hold)
+	b = putBool(b, start, `"end":`, x.End)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *LobbyInvite) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "users":
+			f.strings(1, "users", &x.Users)
+		case "type":
+			f.str(2, "type", &x.Type)
+		case "ttl_ms":
+			number(&f, 3, "ttl_ms", &x.TtlMs)
+		case "hold":
+			f.boolean(4, "hold", &x.Hold)
+		case "end":
+			f.boolean(5, "end", &x.End)
+		case "client_id":
+			f.str(6, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2199,6 +2481,8 @@ func (x *Seat) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"number":`, x.Number)
 	b = putString(b, start, `"state":`, x.State)
 	b = putNumber(b, start, `"until":`, x.Until)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putRaw(b, start, `"public":`, x.Public)
 	b = putBool(b, start, `"ready":`, x.Ready)
 	b = putBool(b, start, `"owner":`, x.Owner)
 	b = putNumber(b, start, `"successor":`, x.Successor)
@@ -2217,12 +2501,16 @@ func (x *Seat) decodeJSON(d *jx.Decoder) error {
 			f.str(2, "state", &x.State)
 		case "until":
 			number(&f, 3, "until", &x.Until)
+		case "type":
+			f.str(4, "type", &x.Type)
+		case "public":
+			f.raw(5, "public", &x.Public)
 		case "ready":
-			f.boolean(4, "ready", &x.Ready)
+			f.boolean(6, "ready", &x.Ready)
 		case "owner":
-			f.boolean(5, "owner", &x.Owner)
+			f.boolean(7, "owner", &x.Owner)
 		case "successor":
-			number(&f, 6, "successor", &x.Successor)
+			number(&f, 8, "successor", &x.Successor)
 		default:
 			f.skip()
 		}
@@ -2239,6 +2527,10 @@ func (x *RoomJoin) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putString(b, start, `"room":`, x.Room)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putString(b, start, `"build":`, x.Build)
+	b = putBool(b, start, `"wait":`, x.Wait)
+	b = putMessage(b, start, `"data":`, x.Data)
 	return append(b, '}')
 }
 
@@ -2250,6 +2542,17 @@ func (x *RoomJoin) decodeJSON(d *jx.Decoder) error {
 			f.str(0, "room", &x.Room)
 		case "client_id":
 			f.str(1, "client_id", &x.ClientId)
+		case "type":
+			f.str(2, "type", &x.Type)
+		case "build":
+			f.str(3, "build", &x.Build)
+		case "wait":
+			f.boolean(4, "wait", &x.Wait)
+		case "data":
+			if v := new(MemberData); f.once(5, "data") {
+				x.Data = v
+				f.end("data", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}

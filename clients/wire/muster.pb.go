@@ -314,6 +314,9 @@ type Command struct {
 	//	*Command_Append
 	//	*Command_Scheduled
 	//	*Command_RoomMute
+	//	*Command_LobbySeat
+	//	*Command_LobbyReserve
+	//	*Command_LobbyInvite
 	//	*Command_WebpushKey
 	Method        isCommand_Method `protobuf_oneof:"method"`
 	unknownFields protoimpl.UnknownFields
@@ -778,6 +781,33 @@ func (x *Command) GetRoomMute() *RoomMute {
 	return nil
 }
 
+func (x *Command) GetLobbySeat() *LobbySeat {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbySeat); ok {
+			return x.LobbySeat
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLobbyReserve() *LobbyReserve {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyReserve); ok {
+			return x.LobbyReserve
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLobbyInvite() *LobbyInvite {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyInvite); ok {
+			return x.LobbyInvite
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetWebpushKey() *WebpushKey {
 	if x != nil {
 		if x, ok := x.Method.(*Command_WebpushKey); ok {
@@ -975,6 +1005,18 @@ type Command_RoomMute struct {
 	RoomMute *RoomMute `protobuf:"bytes,42,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
 
+type Command_LobbySeat struct {
+	LobbySeat *LobbySeat `protobuf:"bytes,50,opt,name=lobby_seat,json=lobby.seat,proto3,oneof"`
+}
+
+type Command_LobbyReserve struct {
+	LobbyReserve *LobbyReserve `protobuf:"bytes,51,opt,name=lobby_reserve,json=lobby.reserve,proto3,oneof"`
+}
+
+type Command_LobbyInvite struct {
+	LobbyInvite *LobbyInvite `protobuf:"bytes,52,opt,name=lobby_invite,json=lobby.invite,proto3,oneof"`
+}
+
 type Command_WebpushKey struct {
 	WebpushKey *WebpushKey `protobuf:"bytes,48,opt,name=webpush_key,json=webpush.key,proto3,oneof"`
 }
@@ -1071,6 +1113,12 @@ func (*Command_Scheduled) isCommand_Method() {}
 
 func (*Command_RoomMute) isCommand_Method() {}
 
+func (*Command_LobbySeat) isCommand_Method() {}
+
+func (*Command_LobbyReserve) isCommand_Method() {}
+
+func (*Command_LobbyInvite) isCommand_Method() {}
+
 func (*Command_WebpushKey) isCommand_Method() {}
 
 // Reply is one server frame: the answer to a command, a push, or, when empty,
@@ -1128,6 +1176,9 @@ type Reply struct {
 	//	*Reply_Append
 	//	*Reply_Scheduled
 	//	*Reply_RoomMute
+	//	*Reply_LobbySeat
+	//	*Reply_LobbyReserve
+	//	*Reply_LobbyInvite
 	//	*Reply_WebpushKey
 	Body          isReply_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
@@ -1610,6 +1661,33 @@ func (x *Reply) GetRoomMute() *Empty {
 	return nil
 }
 
+func (x *Reply) GetLobbySeat() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbySeat); ok {
+			return x.LobbySeat
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetLobbyReserve() *RoomState {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyReserve); ok {
+			return x.LobbyReserve
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetLobbyInvite() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyInvite); ok {
+			return x.LobbyInvite
+		}
+	}
+	return nil
+}
+
 func (x *Reply) GetWebpushKey() *WebpushKeyReply {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_WebpushKey); ok {
@@ -1815,6 +1893,18 @@ type Reply_RoomMute struct {
 	RoomMute *Empty `protobuf:"bytes,48,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
 
+type Reply_LobbySeat struct {
+	LobbySeat *Empty `protobuf:"bytes,60,opt,name=lobby_seat,json=lobby.seat,proto3,oneof"`
+}
+
+type Reply_LobbyReserve struct {
+	LobbyReserve *RoomState `protobuf:"bytes,61,opt,name=lobby_reserve,json=lobby.reserve,proto3,oneof"`
+}
+
+type Reply_LobbyInvite struct {
+	LobbyInvite *Empty `protobuf:"bytes,62,opt,name=lobby_invite,json=lobby.invite,proto3,oneof"`
+}
+
 type Reply_WebpushKey struct {
 	WebpushKey *WebpushKeyReply `protobuf:"bytes,54,opt,name=webpush_key,json=webpush.key,proto3,oneof"`
 }
@@ -1915,6 +2005,12 @@ func (*Reply_Scheduled) isReply_Body() {}
 
 func (*Reply_RoomMute) isReply_Body() {}
 
+func (*Reply_LobbySeat) isReply_Body() {}
+
+func (*Reply_LobbyReserve) isReply_Body() {}
+
+func (*Reply_LobbyInvite) isReply_Body() {}
+
 func (*Reply_WebpushKey) isReply_Body() {}
 
 type Empty struct {
@@ -1967,7 +2063,7 @@ type Error struct {
 	RetryAfterMs uint64 `protobuf:"varint,5,opt,name=retry_after_ms,json=retryAfterMs,proto3" json:"retry_after_ms,omitempty"`
 	// Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done.
 	Users []string `protobuf:"bytes,6,rep,name=users,proto3" json:"users,omitempty"`
-	// Of CONFLICT: what there is now, as the command would have answered.
+	// Of CONFLICT: what there is now, as the command would have answered. Of FULL: {"waiting":n}, how many wait in line.
 	Data          string `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3927,7 +4023,13 @@ type RoomCreate struct {
 	Members  []string      `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
 	Settings *RoomSettings `protobuf:"bytes,4,opt,name=settings,proto3" json:"settings,omitempty"`
 	// Its whole id, such as team:general, instead of kind and client_id. Only an application may say it.
-	Room          string `protobuf:"bytes,5,opt,name=room,proto3" json:"room,omitempty"`
+	Room string `protobuf:"bytes,5,opt,name=room,proto3" json:"room,omitempty"`
+	// What its document begins with. The part server is the application's.
+	Document *RoomDocument `protobuf:"bytes,20,opt,name=document,proto3" json:"document,omitempty"`
+	// Of a lobby: the type of this user's seat.
+	Type string `protobuf:"bytes,21,opt,name=type,proto3" json:"type,omitempty"`
+	// Of a lobby: what this user keeps with its seat.
+	Data          *MemberData `protobuf:"bytes,22,opt,name=data,proto3" json:"data,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3995,6 +4097,27 @@ func (x *RoomCreate) GetRoom() string {
 		return x.Room
 	}
 	return ""
+}
+
+func (x *RoomCreate) GetDocument() *RoomDocument {
+	if x != nil {
+		return x.Document
+	}
+	return nil
+}
+
+func (x *RoomCreate) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *RoomCreate) GetData() *MemberData {
+	if x != nil {
+		return x.Data
+	}
+	return nil
 }
 
 // RoomGet asks for a room that this user belongs to, or may know of.
@@ -4068,7 +4191,11 @@ type RoomState struct {
 	// Until when this user may not write.
 	MutedUntil uint64 `protobuf:"varint,12,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
 	// Of a lobby, for its members and the application: how it stands at head.
-	Lobby         *Lobby `protobuf:"bytes,13,opt,name=lobby,proto3" json:"lobby,omitempty"`
+	Lobby *Lobby `protobuf:"bytes,13,opt,name=lobby,proto3" json:"lobby,omitempty"`
+	// Of a lobby: what this user keeps with its seat for itself.
+	Self string `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`
+	// Of a lobby: this user waits in line, and is the next if this is 1.
+	Place         uint32 `protobuf:"varint,21,opt,name=place,proto3" json:"place,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4192,6 +4319,20 @@ func (x *RoomState) GetLobby() *Lobby {
 		return x.Lobby
 	}
 	return nil
+}
+
+func (x *RoomState) GetSelf() string {
+	if x != nil {
+		return x.Self
+	}
+	return ""
+}
+
+func (x *RoomState) GetPlace() uint32 {
+	if x != nil {
+		return x.Place
+	}
+	return 0
 }
 
 // RoomDocument is what an application keeps with a room: JSON objects.
@@ -4489,8 +4630,20 @@ func (x *RoomSettings) GetLobby() *LobbySettings {
 // LobbySettings are the rules of a lobby. What is absent stays as it is, or as it is by default.
 type LobbySettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken.
+	// How many seats it has, without those of spectators: 1 to 1,000; if absent as many as its types have, or 8. It cannot
+	// be less than are taken.
 	Capacity *uint32 `protobuf:"varint,1,opt,name=capacity,proto3,oneof" json:"capacity,omitempty"`
+	// Its teams or parts, at most 32. They replace all that there were; who had a type that is gone gets another.
+	Types []*SeatType `protobuf:"bytes,20,rep,name=types,proto3" json:"types,omitempty"`
+	// How many seats of the type spectator it has: 0 to 100; if absent 10.
+	Spectators *uint32 `protobuf:"varint,21,opt,name=spectators,proto3,oneof" json:"spectators,omitempty"`
+	// Nobody joins but those for whom a seat is held. Members come back as ever.
+	Locked *bool `protobuf:"varint,22,opt,name=locked,proto3,oneof" json:"locked,omitempty"`
+	// Who joins has to name the same; at most 64 bytes.
+	Build string `protobuf:"bytes,23,opt,name=build,proto3" json:"build,omitempty"`
+	// It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the
+	// application says so, when it is made.
+	Conversation *bool `protobuf:"varint,24,opt,name=conversation,proto3,oneof" json:"conversation,omitempty"`
 	// How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000.
 	GraceMs *uint64 `protobuf:"varint,30,opt,name=grace_ms,json=graceMs,proto3,oneof" json:"grace_ms,omitempty"`
 	// The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000.
@@ -4559,6 +4712,41 @@ func (x *LobbySettings) GetCapacity() uint32 {
 		return *x.Capacity
 	}
 	return 0
+}
+
+func (x *LobbySettings) GetTypes() []*SeatType {
+	if x != nil {
+		return x.Types
+	}
+	return nil
+}
+
+func (x *LobbySettings) GetSpectators() uint32 {
+	if x != nil && x.Spectators != nil {
+		return *x.Spectators
+	}
+	return 0
+}
+
+func (x *LobbySettings) GetLocked() bool {
+	if x != nil && x.Locked != nil {
+		return *x.Locked
+	}
+	return false
+}
+
+func (x *LobbySettings) GetBuild() string {
+	if x != nil {
+		return x.Build
+	}
+	return ""
+}
+
+func (x *LobbySettings) GetConversation() bool {
+	if x != nil && x.Conversation != nil {
+		return *x.Conversation
+	}
+	return false
 }
 
 func (x *LobbySettings) GetGraceMs() uint64 {
@@ -4652,6 +4840,452 @@ func (x *LobbySettings) GetLeaseMs() uint64 {
 	return 0
 }
 
+// SeatType is a team, or a part that some play.
+type SeatType struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Its name: [A-Za-z0-9._@+=-]{1,32}, but not spectator.
+	Type string `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
+	// How many seats it has.
+	Capacity uint32 `protobuf:"varint,2,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	// How many of them are needed. Who names no type gets these first.
+	Min uint32 `protobuf:"varint,3,opt,name=min,proto3" json:"min,omitempty"`
+	// Who chooses it: self (if absent), or owner: moderators and the application.
+	By            string `protobuf:"bytes,4,opt,name=by,proto3" json:"by,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SeatType) Reset() {
+	*x = SeatType{}
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SeatType) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SeatType) ProtoMessage() {}
+
+func (x *SeatType) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SeatType.ProtoReflect.Descriptor instead.
+func (*SeatType) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *SeatType) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *SeatType) GetCapacity() uint32 {
+	if x != nil {
+		return x.Capacity
+	}
+	return 0
+}
+
+func (x *SeatType) GetMin() uint32 {
+	if x != nil {
+		return x.Min
+	}
+	return 0
+}
+
+func (x *SeatType) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+// MemberData changes what a member keeps with its seat, by JSON merge patches (RFC 7386). Both parts have at most 4 KiB
+// together, those of all members 128 KiB.
+type MemberData struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// For all members.
+	Public string `protobuf:"bytes,1,opt,name=public,proto3" json:"public,omitempty"`
+	// For this user alone.
+	Self          string `protobuf:"bytes,2,opt,name=self,proto3" json:"self,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MemberData) Reset() {
+	*x = MemberData{}
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MemberData) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MemberData) ProtoMessage() {}
+
+func (x *MemberData) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MemberData.ProtoReflect.Descriptor instead.
+func (*MemberData) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *MemberData) GetPublic() string {
+	if x != nil {
+		return x.Public
+	}
+	return ""
+}
+
+func (x *MemberData) GetSelf() string {
+	if x != nil {
+		return x.Self
+	}
+	return ""
+}
+
+// LobbySeat gives seats other types and changes this user's data, all in one change or not at all.
+type LobbySeat struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// At most 100. Only moderators move others. Two may swap between full teams.
+	Moves []*Move     `protobuf:"bytes,2,rep,name=moves,proto3" json:"moves,omitempty"`
+	Data  *MemberData `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbySeat) Reset() {
+	*x = LobbySeat{}
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbySeat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbySeat) ProtoMessage() {}
+
+func (x *LobbySeat) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbySeat.ProtoReflect.Descriptor instead.
+func (*LobbySeat) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *LobbySeat) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *LobbySeat) GetMoves() []*Move {
+	if x != nil {
+		return x.Moves
+	}
+	return nil
+}
+
+func (x *LobbySeat) GetData() *MemberData {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *LobbySeat) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// Move gives a seat another type.
+type Move struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent: this user.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// One of the lobby's, or spectator; absent: any but that.
+	Type          string `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Move) Reset() {
+	*x = Move{}
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Move) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Move) ProtoMessage() {}
+
+func (x *Move) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Move.ProtoReflect.Descriptor instead.
+func (*Move) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *Move) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Move) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+// LobbyReserve holds seats for users until they join: for all of them, or FULL. It is for moderators. Who does not want
+// to be added by this user is left out, as with room.add.
+type LobbyReserve struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// At most 64. A reservation that there is gets the new time.
+	Users []string `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
+	// Of the seats; absent: any, and the same for all if they fit.
+	Type string `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
+	// 1,000 to 120,000; if absent 15,000.
+	TtlMs uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// Ends their reservations instead.
+	End bool `protobuf:"varint,5,opt,name=end,proto3" json:"end,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyReserve) Reset() {
+	*x = LobbyReserve{}
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyReserve) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyReserve) ProtoMessage() {}
+
+func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyReserve.ProtoReflect.Descriptor instead.
+func (*LobbyReserve) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *LobbyReserve) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *LobbyReserve) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *LobbyReserve) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *LobbyReserve) GetTtlMs() uint64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *LobbyReserve) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+func (x *LobbyReserve) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// LobbyInvite lets users join once, whatever the setting join says, and tells them so by their outboxes. It is for
+// moderators; where join is everyone or friends all members invite, without hold and end.
+type LobbyInvite struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// At most 64. Who does not want to be added by this user is left out, as with room.add.
+	Users []string `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
+	// Of their seats; absent: as they choose.
+	Type string `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
+	// 10,000 to 604,800,000; if absent 600,000.
+	TtlMs uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// Seats are reserved for so long: for all of them, or FULL.
+	Hold bool `protobuf:"varint,5,opt,name=hold,proto3" json:"hold,omitempty"`
+	// Revokes their invites instead.
+	End bool `protobuf:"varint,6,opt,name=end,proto3" json:"end,omitempty"`
+	// If given, as for send: it is done once, however late a copy of it comes.
+	ClientId      string `protobuf:"bytes,7,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyInvite) Reset() {
+	*x = LobbyInvite{}
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyInvite) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyInvite) ProtoMessage() {}
+
+func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyInvite.ProtoReflect.Descriptor instead.
+func (*LobbyInvite) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *LobbyInvite) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *LobbyInvite) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *LobbyInvite) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *LobbyInvite) GetTtlMs() uint64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *LobbyInvite) GetHold() bool {
+	if x != nil {
+		return x.Hold
+	}
+	return false
+}
+
+func (x *LobbyInvite) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+func (x *LobbyInvite) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // Lobby is how a lobby stands.
 type Lobby struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4685,7 +5319,7 @@ type Lobby struct {
 
 func (x *Lobby) Reset() {
 	*x = Lobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4697,7 +5331,7 @@ func (x *Lobby) String() string {
 func (*Lobby) ProtoMessage() {}
 
 func (x *Lobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4710,7 +5344,7 @@ func (x *Lobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lobby.ProtoReflect.Descriptor instead.
 func (*Lobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Lobby) GetSeats() []*Seat {
@@ -4804,10 +5438,14 @@ type Seat struct {
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// Seats are numbered in the order in which they were given. No number is given twice.
 	Number uint64 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
-	// taken
+	// taken, or reserved: its user has not joined yet
 	State string `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	// When it is freed, unless something happens before; absent: never.
 	Until uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	// One of the lobby's types, or spectator; absent: the lobby has none.
+	Type string `protobuf:"bytes,20,opt,name=type,proto3" json:"type,omitempty"`
+	// What its user keeps with it for all members.
+	Public string `protobuf:"bytes,21,opt,name=public,proto3" json:"public,omitempty"`
 	// Its user is ready to play.
 	Ready bool `protobuf:"varint,30,opt,name=ready,proto3" json:"ready,omitempty"`
 	// Its user owns the lobby.
@@ -4820,7 +5458,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4832,7 +5470,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4845,7 +5483,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Seat) GetUser() string {
@@ -4876,6 +5514,20 @@ func (x *Seat) GetUntil() uint64 {
 	return 0
 }
 
+func (x *Seat) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *Seat) GetPublic() string {
+	if x != nil {
+		return x.Public
+	}
+	return ""
+}
+
 func (x *Seat) GetReady() bool {
 	if x != nil {
 		return x.Ready
@@ -4902,14 +5554,23 @@ type RoomJoin struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	// If given, as for send: it is done once, however late a copy of it comes.
-	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type.
+	Type string `protobuf:"bytes,20,opt,name=type,proto3" json:"type,omitempty"`
+	// Of the game. A lobby that names another one answers WRONG_BUILD.
+	Build string `protobuf:"bytes,21,opt,name=build,proto3" json:"build,omitempty"`
+	// Instead of FULL: wait in line, for 10 minutes from the last such command. The answer has place. When it is this
+	// user's turn a seat is reserved for 15 s, and its outbox says so: then it joins again, with a new client_id.
+	Wait bool `protobuf:"varint,22,opt,name=wait,proto3" json:"wait,omitempty"`
+	// In a lobby: what this user keeps with its seat.
+	Data          *MemberData `protobuf:"bytes,23,opt,name=data,proto3" json:"data,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4921,7 +5582,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4934,7 +5595,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -4951,8 +5612,36 @@ func (x *RoomJoin) GetClientId() string {
 	return ""
 }
 
-// RoomQuit ends this user's membership. It also takes back a request to join. After an owner the moderator who has
-// belonged to the room for longest is the owner, or else such a member.
+func (x *RoomJoin) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *RoomJoin) GetBuild() string {
+	if x != nil {
+		return x.Build
+	}
+	return ""
+}
+
+func (x *RoomJoin) GetWait() bool {
+	if x != nil {
+		return x.Wait
+	}
+	return false
+}
+
+func (x *RoomJoin) GetData() *MemberData {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+// RoomQuit ends this user's membership. It also gives up a request to join, a reservation, an invite and a place in
+// line. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member.
 type RoomQuit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
@@ -4964,7 +5653,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4976,7 +5665,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4989,7 +5678,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -5024,7 +5713,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5036,7 +5725,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5049,7 +5738,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -5100,7 +5789,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5112,7 +5801,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5125,7 +5814,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -5183,7 +5872,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5195,7 +5884,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5208,7 +5897,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -5248,7 +5937,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5260,7 +5949,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5273,7 +5962,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -5322,7 +6011,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5334,7 +6023,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5347,7 +6036,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -5408,7 +6097,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5420,7 +6109,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5433,7 +6122,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -5495,7 +6184,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5507,7 +6196,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5520,7 +6209,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -5552,7 +6241,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5564,7 +6253,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5577,7 +6266,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -5652,7 +6341,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5664,7 +6353,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5677,7 +6366,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -5719,7 +6408,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5731,7 +6420,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5744,7 +6433,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -5772,7 +6461,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5784,7 +6473,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5797,7 +6486,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -5846,7 +6535,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5858,7 +6547,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5871,7 +6560,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -5906,7 +6595,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5918,7 +6607,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5931,7 +6620,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -5999,7 +6688,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6011,7 +6700,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6024,7 +6713,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Send) GetRoom() string {
@@ -6114,7 +6803,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6126,7 +6815,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6139,7 +6828,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -6190,7 +6879,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6202,7 +6891,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6215,7 +6904,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Edit) GetRoom() string {
@@ -6274,7 +6963,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6286,7 +6975,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6299,7 +6988,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Delete) GetRoom() string {
@@ -6343,7 +7032,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6355,7 +7044,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6368,7 +7057,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *React) GetRoom() string {
@@ -6427,7 +7116,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6439,7 +7128,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6452,7 +7141,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -6489,7 +7178,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6501,7 +7190,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6514,7 +7203,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Reaction) GetKey() string {
@@ -6552,7 +7241,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6564,7 +7253,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6577,7 +7266,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -6612,7 +7301,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6624,7 +7313,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6637,7 +7326,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -6668,7 +7357,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6680,7 +7369,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6693,7 +7382,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -6738,7 +7427,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6750,7 +7439,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6763,7 +7452,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Append) GetRoom() string {
@@ -6818,7 +7507,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6830,7 +7519,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6843,7 +7532,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -6868,7 +7557,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6880,7 +7569,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6893,7 +7582,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -6945,7 +7634,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6957,7 +7646,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6970,7 +7659,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -7025,7 +7714,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7037,7 +7726,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7050,7 +7739,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -7072,7 +7761,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7084,7 +7773,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7097,7 +7786,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -7133,7 +7822,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7145,7 +7834,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7158,7 +7847,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Cast) GetRoom() string {
@@ -7214,7 +7903,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7226,7 +7915,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7239,7 +7928,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -7297,7 +7986,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7309,7 +7998,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7322,7 +8011,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *History) GetRoom() string {
@@ -7379,7 +8068,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7391,7 +8080,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7404,7 +8093,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -7431,7 +8120,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7443,7 +8132,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7456,7 +8145,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -7478,7 +8167,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7490,7 +8179,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7503,7 +8192,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -7534,7 +8223,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7546,7 +8235,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7559,7 +8248,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Read) GetRoom() string {
@@ -7596,7 +8285,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7608,7 +8297,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7621,7 +8310,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -7649,7 +8338,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7661,7 +8350,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7674,7 +8363,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -7729,7 +8418,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7741,7 +8430,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7754,7 +8443,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -7870,7 +8559,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7882,7 +8571,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7895,7 +8584,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -7936,7 +8625,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7948,7 +8637,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7961,7 +8650,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -8027,7 +8716,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8039,7 +8728,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8052,7 +8741,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -8187,7 +8876,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8199,7 +8888,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8212,7 +8901,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -8394,7 +9083,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8406,7 +9095,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8419,7 +9108,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -8446,7 +9135,7 @@ type MemberChange struct {
 	MutedUntil uint64 `protobuf:"varint,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
 	// In a lobby: all of its seat from now on; absent: it has none.
 	Seat *Seat `protobuf:"bytes,4,opt,name=seat,proto3" json:"seat,omitempty"`
-	// Why it has no seat any more: left, kicked, banned or timeout.
+	// Why it has no seat any more: left, kicked, banned, timeout or revoked.
 	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8454,7 +9143,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8466,7 +9155,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8479,7 +9168,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -8532,7 +9221,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8544,7 +9233,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8557,7 +9246,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Contact) GetUser() string {
@@ -8584,7 +9273,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8596,7 +9285,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8609,7 +9298,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -8632,7 +9321,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8644,7 +9333,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8657,7 +9346,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -8685,7 +9374,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8697,7 +9386,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8710,7 +9399,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -8747,7 +9436,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8759,7 +9448,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8772,7 +9461,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -8830,7 +9519,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8842,7 +9531,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8855,7 +9544,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Block) GetAdd() []string {
@@ -8897,7 +9586,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8909,7 +9598,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8922,7 +9611,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Publish) GetUser() string {
@@ -8986,7 +9675,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8998,7 +9687,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9011,7 +9700,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -9043,7 +9732,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9055,7 +9744,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9068,7 +9757,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -9103,7 +9792,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9115,7 +9804,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9128,7 +9817,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -9163,7 +9852,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9175,7 +9864,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9188,7 +9877,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -9235,7 +9924,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9247,7 +9936,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9260,7 +9949,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Device) GetProvider() string {
@@ -9293,7 +9982,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9305,7 +9994,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9318,7 +10007,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 type WebpushKeyReply struct {
@@ -9331,7 +10020,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9343,7 +10032,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9356,7 +10045,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -9386,7 +10075,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9398,7 +10087,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9411,7 +10100,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -9464,7 +10153,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9476,7 +10165,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9489,7 +10178,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -9521,7 +10210,7 @@ type OutboxEntry struct {
 	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// Who published it; absent: the application.
 	From string `protobuf:"bytes,3,opt,name=from,proto3" json:"from,omitempty"`
-	// message, or notify_when: body is {"user","state"}
+	// message; notify_when: body is {"user","state"}; or lobby: body is {"room","event","until"}
 	Type string `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
 	// critical, normal or presence
 	Class string `protobuf:"bytes,5,opt,name=class,proto3" json:"class,omitempty"`
@@ -9539,7 +10228,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9551,7 +10240,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9564,7 +10253,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -9645,7 +10334,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9657,7 +10346,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9670,7 +10359,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Occupant) GetUser() string {
@@ -9712,7 +10401,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9724,7 +10413,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9737,7 +10426,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -9787,7 +10476,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9799,7 +10488,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9812,7 +10501,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Presence) GetUser() string {
@@ -9923,7 +10612,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9935,7 +10624,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9948,7 +10637,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -9998,7 +10687,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10010,7 +10699,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10023,7 +10712,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -10087,7 +10776,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10099,7 +10788,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10112,7 +10801,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -10182,7 +10871,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10194,7 +10883,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10207,7 +10896,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -10237,7 +10926,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10249,7 +10938,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10262,7 +10951,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -10301,7 +10990,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10313,7 +11002,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10326,7 +11015,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -10367,7 +11056,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10379,7 +11068,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10392,7 +11081,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -10436,7 +11125,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10448,7 +11137,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10461,7 +11150,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -10618,7 +11307,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xba\x12\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xf1\x13\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12.\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectH\x00R\aconnect\x12.\n" +
@@ -10672,9 +11361,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsH\x00R\breceipts\x12+\n" +
 	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendH\x00R\x06append\x124\n" +
 	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledH\x00R\tscheduled\x123\n" +
-	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.mute\x129\n" +
+	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.mute\x126\n" +
+	"\n" +
+	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatH\x00R\n" +
+	"lobby.seat\x12?\n" +
+	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveH\x00R\rlobby.reserve\x12<\n" +
+	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteH\x00R\flobby.invite\x129\n" +
 	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyH\x00R\vwebpush.keyB\b\n" +
-	"\x06method\"\xd5\x13\n" +
+	"\x06method\"\xff\x14\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -10730,7 +11424,12 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\breceipts\x183 \x01(\v2\x18.muster.v1.ReceiptsReplyH\x00R\breceipts\x120\n" +
 	"\x06append\x184 \x01(\v2\x16.muster.v1.AppendReplyH\x00R\x06append\x129\n" +
 	"\tscheduled\x185 \x01(\v2\x19.muster.v1.ScheduledReplyH\x00R\tscheduled\x120\n" +
-	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.mute\x12>\n" +
+	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.mute\x122\n" +
+	"\n" +
+	"lobby_seat\x18< \x01(\v2\x10.muster.v1.EmptyH\x00R\n" +
+	"lobby.seat\x12<\n" +
+	"\rlobby_reserve\x18= \x01(\v2\x14.muster.v1.RoomStateH\x00R\rlobby.reserve\x126\n" +
+	"\flobby_invite\x18> \x01(\v2\x10.muster.v1.EmptyH\x00R\flobby.invite\x12>\n" +
 	"\vwebpush_key\x186 \x01(\v2\x1a.muster.v1.WebpushKeyReplyH\x00R\vwebpush.keyB\x06\n" +
 	"\x04body\"\a\n" +
 	"\x05Empty\"\xbd\x01\n" +
@@ -10884,16 +11583,19 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\toccupants\x18\x03 \x03(\v2\x13.muster.v1.OccupantR\toccupants\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\rR\x05count\x12\x12\n" +
 	"\x04more\x18\x05 \x01(\bR\x04more\x12\x12\n" +
-	"\x04mode\x18\x06 \x01(\tR\x04mode\"\xa0\x01\n" +
+	"\x04mode\x18\x06 \x01(\tR\x04mode\"\x94\x02\n" +
 	"\n" +
 	"RoomCreate\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x18\n" +
 	"\amembers\x18\x03 \x03(\tR\amembers\x123\n" +
 	"\bsettings\x18\x04 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x12\x12\n" +
-	"\x04room\x18\x05 \x01(\tR\x04room\"\x1d\n" +
+	"\x04room\x18\x05 \x01(\tR\x04room\x123\n" +
+	"\bdocument\x18\x14 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x12\n" +
+	"\x04type\x18\x15 \x01(\tR\x04type\x12)\n" +
+	"\x04data\x18\x16 \x01(\v2\x15.muster.v1.MemberDataR\x04data\"\x1d\n" +
 	"\aRoomGet\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"\x80\x03\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"\xb0\x03\n" +
 	"\tRoomState\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -10909,7 +11611,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06asking\x18\v \x01(\bR\x06asking\x12\x1f\n" +
 	"\vmuted_until\x18\f \x01(\x04R\n" +
 	"mutedUntil\x12&\n" +
-	"\x05lobby\x18\r \x01(\v2\x10.muster.v1.LobbyR\x05lobby\"\x86\x01\n" +
+	"\x05lobby\x18\r \x01(\v2\x10.muster.v1.LobbyR\x05lobby\x12\x18\n" +
+	"\x04self\x18\x14 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\x12\x14\n" +
+	"\x05place\x18\x15 \x01(\rR\x05place\"\x86\x01\n" +
 	"\fRoomDocument\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
@@ -10942,25 +11646,35 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_keep_msB\r\n" +
 	"\v_keep_bytesB\x0e\n" +
-	"\f_max_members\"\xe9\x04\n" +
+	"\f_max_members\"\xc0\x06\n" +
 	"\rLobbySettings\x12\x1f\n" +
-	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12\x1e\n" +
-	"\bgrace_ms\x18\x1e \x01(\x04H\x01R\agraceMs\x88\x01\x01\x12'\n" +
-	"\rgame_grace_ms\x18\x1f \x01(\x04H\x02R\vgameGraceMs\x88\x01\x01\x12\"\n" +
+	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12)\n" +
+	"\x05types\x18\x14 \x03(\v2\x13.muster.v1.SeatTypeR\x05types\x12#\n" +
 	"\n" +
-	"unready_ms\x18  \x01(\x04H\x03R\tunreadyMs\x88\x01\x01\x12\x1e\n" +
-	"\bempty_ms\x18! \x01(\x04H\x04R\aemptyMs\x88\x01\x01\x12\x14\n" +
+	"spectators\x18\x15 \x01(\rH\x01R\n" +
+	"spectators\x88\x01\x01\x12\x1b\n" +
+	"\x06locked\x18\x16 \x01(\bH\x02R\x06locked\x88\x01\x01\x12\x14\n" +
+	"\x05build\x18\x17 \x01(\tR\x05build\x12'\n" +
+	"\fconversation\x18\x18 \x01(\bH\x03R\fconversation\x88\x01\x01\x12\x1e\n" +
+	"\bgrace_ms\x18\x1e \x01(\x04H\x04R\agraceMs\x88\x01\x01\x12'\n" +
+	"\rgame_grace_ms\x18\x1f \x01(\x04H\x05R\vgameGraceMs\x88\x01\x01\x12\"\n" +
+	"\n" +
+	"unready_ms\x18  \x01(\x04H\x06R\tunreadyMs\x88\x01\x01\x12\x1e\n" +
+	"\bempty_ms\x18! \x01(\x04H\aR\aemptyMs\x88\x01\x01\x12\x14\n" +
 	"\x05owner\x18\" \x01(\tR\x05owner\x12\x1e\n" +
-	"\bowner_ms\x18# \x01(\x04H\x05R\aownerMs\x88\x01\x01\x12\x14\n" +
+	"\bowner_ms\x18# \x01(\x04H\bR\aownerMs\x88\x01\x01\x12\x14\n" +
 	"\x05start\x18$ \x01(\tR\x05start\x12 \n" +
-	"\tmin_ready\x18% \x01(\rH\x06R\bminReady\x88\x01\x01\x12\x1e\n" +
-	"\bcheck_ms\x18& \x01(\x04H\aR\acheckMs\x88\x01\x01\x12&\n" +
-	"\fcountdown_ms\x18' \x01(\x04H\bR\vcountdownMs\x88\x01\x01\x12\x16\n" +
+	"\tmin_ready\x18% \x01(\rH\tR\bminReady\x88\x01\x01\x12\x1e\n" +
+	"\bcheck_ms\x18& \x01(\x04H\n" +
+	"R\acheckMs\x88\x01\x01\x12&\n" +
+	"\fcountdown_ms\x18' \x01(\x04H\vR\vcountdownMs\x88\x01\x01\x12\x16\n" +
 	"\x06server\x18( \x01(\tR\x06server\x12 \n" +
-	"\tlaunch_ms\x18) \x01(\x04H\tR\blaunchMs\x88\x01\x01\x12\x1e\n" +
-	"\blease_ms\x18* \x01(\x04H\n" +
-	"R\aleaseMs\x88\x01\x01B\v\n" +
-	"\t_capacityB\v\n" +
+	"\tlaunch_ms\x18) \x01(\x04H\fR\blaunchMs\x88\x01\x01\x12\x1e\n" +
+	"\blease_ms\x18* \x01(\x04H\rR\aleaseMs\x88\x01\x01B\v\n" +
+	"\t_capacityB\r\n" +
+	"\v_spectatorsB\t\n" +
+	"\a_lockedB\x0f\n" +
+	"\r_conversationB\v\n" +
 	"\t_grace_msB\x10\n" +
 	"\x0e_game_grace_msB\r\n" +
 	"\v_unready_msB\v\n" +
@@ -10972,7 +11686,39 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\r_countdown_msB\f\n" +
 	"\n" +
 	"_launch_msB\v\n" +
-	"\t_lease_ms\"\xb9\x02\n" +
+	"\t_lease_ms\"\\\n" +
+	"\bSeatType\x12\x12\n" +
+	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1a\n" +
+	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x10\n" +
+	"\x03min\x18\x03 \x01(\rR\x03min\x12\x0e\n" +
+	"\x02by\x18\x04 \x01(\tR\x02by\"D\n" +
+	"\n" +
+	"MemberData\x12\x1c\n" +
+	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x18\n" +
+	"\x04self\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\"\x8e\x01\n" +
+	"\tLobbySeat\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12%\n" +
+	"\x05moves\x18\x02 \x03(\v2\x0f.muster.v1.MoveR\x05moves\x12)\n" +
+	"\x04data\x18\x03 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\".\n" +
+	"\x04Move\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\"\x92\x01\n" +
+	"\fLobbyReserve\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
+	"\x04type\x18\x03 \x01(\tR\x04type\x12\x15\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x10\n" +
+	"\x03end\x18\x05 \x01(\bR\x03end\x12\x1b\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientId\"\xa5\x01\n" +
+	"\vLobbyInvite\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
+	"\x04type\x18\x03 \x01(\tR\x04type\x12\x15\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x12\n" +
+	"\x04hold\x18\x05 \x01(\bR\x04hold\x12\x10\n" +
+	"\x03end\x18\x06 \x01(\bR\x03end\x12\x1b\n" +
+	"\tclient_id\x18\a \x01(\tR\bclientId\"\xb9\x02\n" +
 	"\x05Lobby\x12%\n" +
 	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12\x1a\n" +
 	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x14\n" +
@@ -10986,18 +11732,24 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06launch\x18$ \x01(\tR\x06launch\x12\x18\n" +
 	"\aaddress\x18% \x01(\tR\aaddress\x12\x18\n" +
 	"\x04data\x18& \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x1a\n" +
-	"\bbackfill\x18' \x01(\rR\bbackfill\"\xa8\x01\n" +
+	"\bbackfill\x18' \x01(\rR\bbackfill\"\xda\x01\n" +
 	"\x04Seat\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05state\x18\x03 \x01(\tR\x05state\x12\x14\n" +
-	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x14\n" +
+	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x12\n" +
+	"\x04type\x18\x14 \x01(\tR\x04type\x12\x1c\n" +
+	"\x06public\x18\x15 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x14\n" +
 	"\x05ready\x18\x1e \x01(\bR\x05ready\x12\x14\n" +
 	"\x05owner\x18\x1f \x01(\bR\x05owner\x12\x1c\n" +
-	"\tsuccessor\x18  \x01(\rR\tsuccessor\";\n" +
+	"\tsuccessor\x18  \x01(\rR\tsuccessor\"\xa4\x01\n" +
 	"\bRoomJoin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\";\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
+	"\x04type\x18\x14 \x01(\tR\x04type\x12\x14\n" +
+	"\x05build\x18\x15 \x01(\tR\x05build\x12\x12\n" +
+	"\x04wait\x18\x16 \x01(\bR\x04wait\x12)\n" +
+	"\x04data\x18\x17 \x01(\v2\x15.muster.v1.MemberDataR\x04data\";\n" +
 	"\bRoomQuit\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\"d\n" +
@@ -11485,7 +12237,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 114)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -11528,84 +12280,90 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*RoomSet)(nil),                   // 38: muster.v1.RoomSet
 	(*RoomSettings)(nil),              // 39: muster.v1.RoomSettings
 	(*LobbySettings)(nil),             // 40: muster.v1.LobbySettings
-	(*Lobby)(nil),                     // 41: muster.v1.Lobby
-	(*Seat)(nil),                      // 42: muster.v1.Seat
-	(*RoomJoin)(nil),                  // 43: muster.v1.RoomJoin
-	(*RoomQuit)(nil),                  // 44: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 45: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 46: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 47: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 48: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 49: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 50: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 51: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 52: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 53: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 54: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 55: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 56: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 57: muster.v1.RoomMember
-	(*Send)(nil),                      // 58: muster.v1.Send
-	(*SendReply)(nil),                 // 59: muster.v1.SendReply
-	(*Edit)(nil),                      // 60: muster.v1.Edit
-	(*Delete)(nil),                    // 61: muster.v1.Delete
-	(*React)(nil),                     // 62: muster.v1.React
-	(*Reacted)(nil),                   // 63: muster.v1.Reacted
-	(*Reaction)(nil),                  // 64: muster.v1.Reaction
-	(*Receipts)(nil),                  // 65: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 66: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 67: muster.v1.Ticks
-	(*Append)(nil),                    // 68: muster.v1.Append
-	(*AppendReply)(nil),               // 69: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 70: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 71: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 72: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 73: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 74: muster.v1.Cast
-	(*CastPush)(nil),                  // 75: muster.v1.CastPush
-	(*History)(nil),                   // 76: muster.v1.History
-	(*Histories)(nil),                 // 77: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 78: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 79: muster.v1.RoomOffset
-	(*Read)(nil),                      // 80: muster.v1.Read
-	(*Conversations)(nil),             // 81: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 82: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 83: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 84: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 85: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 86: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 87: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 88: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 89: muster.v1.MemberChange
-	(*Contact)(nil),                   // 90: muster.v1.Contact
-	(*ContactReply)(nil),              // 91: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 92: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 93: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 94: muster.v1.ContactRow
-	(*Block)(nil),                     // 95: muster.v1.Block
-	(*Publish)(nil),                   // 96: muster.v1.Publish
-	(*PublishReply)(nil),              // 97: muster.v1.PublishReply
-	(*Ack)(nil),                       // 98: muster.v1.Ack
-	(*RoomAck)(nil),                   // 99: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 100: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 101: muster.v1.Device
-	(*WebpushKey)(nil),                // 102: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 103: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 104: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 105: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 106: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 107: muster.v1.Occupant
-	(*DeviceState)(nil),               // 108: muster.v1.DeviceState
-	(*Presence)(nil),                  // 109: muster.v1.Presence
-	(*Self)(nil),                      // 110: muster.v1.Self
-	(*TypingPush)(nil),                // 111: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 112: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 113: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 114: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 115: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 116: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 117: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 118: google.protobuf.FieldOptions
+	(*SeatType)(nil),                  // 41: muster.v1.SeatType
+	(*MemberData)(nil),                // 42: muster.v1.MemberData
+	(*LobbySeat)(nil),                 // 43: muster.v1.LobbySeat
+	(*Move)(nil),                      // 44: muster.v1.Move
+	(*LobbyReserve)(nil),              // 45: muster.v1.LobbyReserve
+	(*LobbyInvite)(nil),               // 46: muster.v1.LobbyInvite
+	(*Lobby)(nil),                     // 47: muster.v1.Lobby
+	(*Seat)(nil),                      // 48: muster.v1.Seat
+	(*RoomJoin)(nil),                  // 49: muster.v1.RoomJoin
+	(*RoomQuit)(nil),                  // 50: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 51: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 52: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 53: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 54: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 55: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 56: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 57: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 58: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 59: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 60: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 61: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 62: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 63: muster.v1.RoomMember
+	(*Send)(nil),                      // 64: muster.v1.Send
+	(*SendReply)(nil),                 // 65: muster.v1.SendReply
+	(*Edit)(nil),                      // 66: muster.v1.Edit
+	(*Delete)(nil),                    // 67: muster.v1.Delete
+	(*React)(nil),                     // 68: muster.v1.React
+	(*Reacted)(nil),                   // 69: muster.v1.Reacted
+	(*Reaction)(nil),                  // 70: muster.v1.Reaction
+	(*Receipts)(nil),                  // 71: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 72: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 73: muster.v1.Ticks
+	(*Append)(nil),                    // 74: muster.v1.Append
+	(*AppendReply)(nil),               // 75: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 76: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 77: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 78: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 79: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 80: muster.v1.Cast
+	(*CastPush)(nil),                  // 81: muster.v1.CastPush
+	(*History)(nil),                   // 82: muster.v1.History
+	(*Histories)(nil),                 // 83: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 84: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 85: muster.v1.RoomOffset
+	(*Read)(nil),                      // 86: muster.v1.Read
+	(*Conversations)(nil),             // 87: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 88: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 89: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 90: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 91: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 92: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 93: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 94: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 95: muster.v1.MemberChange
+	(*Contact)(nil),                   // 96: muster.v1.Contact
+	(*ContactReply)(nil),              // 97: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 98: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 99: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 100: muster.v1.ContactRow
+	(*Block)(nil),                     // 101: muster.v1.Block
+	(*Publish)(nil),                   // 102: muster.v1.Publish
+	(*PublishReply)(nil),              // 103: muster.v1.PublishReply
+	(*Ack)(nil),                       // 104: muster.v1.Ack
+	(*RoomAck)(nil),                   // 105: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 106: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 107: muster.v1.Device
+	(*WebpushKey)(nil),                // 108: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 109: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 110: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 111: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 112: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 113: muster.v1.Occupant
+	(*DeviceState)(nil),               // 114: muster.v1.DeviceState
+	(*Presence)(nil),                  // 115: muster.v1.Presence
+	(*Self)(nil),                      // 116: muster.v1.Self
+	(*TypingPush)(nil),                // 117: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 118: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 119: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 120: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 121: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 122: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 123: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 124: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -11624,178 +12382,190 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	29,  // 13: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	31,  // 14: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	32,  // 15: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	90,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	92,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	95,  // 18: muster.v1.Command.block:type_name -> muster.v1.Block
-	96,  // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	98,  // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	100, // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	101, // 22: muster.v1.Command.device:type_name -> muster.v1.Device
+	96,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	98,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	101, // 18: muster.v1.Command.block:type_name -> muster.v1.Block
+	102, // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	104, // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	106, // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	107, // 22: muster.v1.Command.device:type_name -> muster.v1.Device
 	34,  // 23: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	35,  // 24: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	58,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
-	76,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
-	43,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	44,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	45,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	46,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	55,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	80,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
-	81,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	85,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	64,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
+	82,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
+	49,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	50,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	51,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	52,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	61,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	86,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
+	87,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	91,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	38,  // 35: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	54,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	60,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	61,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	74,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	77,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	62,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
-	65,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	68,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
-	71,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	53,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	102, // 46: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	7,   // 47: muster.v1.Reply.error:type_name -> muster.v1.Error
-	10,  // 48: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	12,  // 49: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	6,   // 50: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	15,  // 51: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	17,  // 52: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	19,  // 53: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	6,   // 54: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	6,   // 55: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	6,   // 56: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	6,   // 57: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	6,   // 58: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	6,   // 59: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	6,   // 60: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	30,  // 61: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	6,   // 62: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	33,  // 63: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	91,  // 64: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	93,  // 65: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	6,   // 66: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	97,  // 67: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	6,   // 68: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	6,   // 69: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	6,   // 70: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	117, // 71: muster.v1.Reply.push:type_name -> muster.v1.Push
-	36,  // 72: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	36,  // 73: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	59,  // 74: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	86,  // 75: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	36,  // 76: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	6,   // 77: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	36,  // 78: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	36,  // 79: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	56,  // 80: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	83,  // 81: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	82,  // 82: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	6,   // 83: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 84: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	6,   // 85: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	59,  // 86: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	59,  // 87: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	6,   // 88: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	78,  // 89: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	63,  // 90: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	66,  // 91: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	69,  // 92: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	72,  // 93: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	6,   // 94: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	103, // 95: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	1,   // 96: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	29,  // 97: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	9,   // 98: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	109, // 99: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	30,  // 100: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	110, // 101: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	104, // 102: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	82,  // 103: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	109, // 104: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	109, // 105: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	25,  // 106: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	25,  // 107: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	25,  // 108: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	25,  // 109: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	25,  // 110: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	25,  // 111: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	25,  // 112: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	27,  // 113: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	25,  // 114: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	107, // 115: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	7,   // 116: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	107, // 117: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	39,  // 118: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	39,  // 119: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	37,  // 120: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	41,  // 121: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	39,  // 122: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 123: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	40,  // 124: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	42,  // 125: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	57,  // 126: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	64,  // 127: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	73,  // 128: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	58,  // 129: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	79,  // 130: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	86,  // 131: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	83,  // 132: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	87,  // 133: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	84,  // 134: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	67,  // 135: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	87,  // 136: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	7,   // 137: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	67,  // 138: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	89,  // 139: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	88,  // 140: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	64,  // 141: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	63,  // 142: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	41,  // 143: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	39,  // 144: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 145: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	42,  // 146: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	94,  // 147: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	94,  // 148: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	99,  // 149: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	106, // 150: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	105, // 151: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 152: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 153: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 154: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 155: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 156: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	108, // 157: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 158: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	109, // 159: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 160: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 161: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	107, // 162: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	107, // 163: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	113, // 164: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 165: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	109, // 166: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	110, // 167: muster.v1.Push.self:type_name -> muster.v1.Self
-	111, // 168: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	112, // 169: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	114, // 170: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	115, // 171: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	116, // 172: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	104, // 173: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	94,  // 174: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	87,  // 175: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	83,  // 176: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	75,  // 177: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	67,  // 178: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	63,  // 179: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	70,  // 180: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	118, // 181: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	118, // 182: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	183, // [183:183] is the sub-list for method output_type
-	183, // [183:183] is the sub-list for method input_type
-	183, // [183:183] is the sub-list for extension type_name
-	181, // [181:183] is the sub-list for extension extendee
-	0,   // [0:181] is the sub-list for field type_name
+	60,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	66,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	67,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	80,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	83,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	68,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
+	71,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	74,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
+	77,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	59,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	43,  // 46: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	45,  // 47: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	46,  // 48: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	108, // 49: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	7,   // 50: muster.v1.Reply.error:type_name -> muster.v1.Error
+	10,  // 51: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	12,  // 52: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	6,   // 53: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	15,  // 54: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	17,  // 55: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	19,  // 56: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	6,   // 57: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	6,   // 58: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	6,   // 59: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	6,   // 60: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	6,   // 61: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	6,   // 62: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	6,   // 63: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	30,  // 64: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	6,   // 65: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	33,  // 66: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	97,  // 67: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	99,  // 68: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	6,   // 69: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	103, // 70: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	6,   // 71: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	6,   // 72: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	6,   // 73: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	123, // 74: muster.v1.Reply.push:type_name -> muster.v1.Push
+	36,  // 75: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	36,  // 76: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	65,  // 77: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	92,  // 78: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	36,  // 79: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	6,   // 80: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	36,  // 81: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	36,  // 82: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	62,  // 83: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	89,  // 84: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	88,  // 85: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	6,   // 86: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 87: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	6,   // 88: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	65,  // 89: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	65,  // 90: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	6,   // 91: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	84,  // 92: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	69,  // 93: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	72,  // 94: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	75,  // 95: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	78,  // 96: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	6,   // 97: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	6,   // 98: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	36,  // 99: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	6,   // 100: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	109, // 101: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	1,   // 102: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	29,  // 103: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	9,   // 104: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	115, // 105: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	30,  // 106: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	116, // 107: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	110, // 108: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	88,  // 109: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	115, // 110: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	115, // 111: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	25,  // 112: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	25,  // 113: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	25,  // 114: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	25,  // 115: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	25,  // 116: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	25,  // 117: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	25,  // 118: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	27,  // 119: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	25,  // 120: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	113, // 121: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	7,   // 122: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	113, // 123: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	39,  // 124: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	37,  // 125: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	42,  // 126: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	39,  // 127: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	37,  // 128: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	47,  // 129: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	39,  // 130: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 131: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	40,  // 132: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	41,  // 133: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	44,  // 134: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	42,  // 135: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	48,  // 136: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	42,  // 137: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	63,  // 138: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	70,  // 139: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	79,  // 140: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	64,  // 141: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	85,  // 142: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	92,  // 143: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	89,  // 144: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	93,  // 145: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	90,  // 146: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	73,  // 147: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	93,  // 148: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 149: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	73,  // 150: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	95,  // 151: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	94,  // 152: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	70,  // 153: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	69,  // 154: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	47,  // 155: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	39,  // 156: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 157: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	48,  // 158: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	100, // 159: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	100, // 160: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	105, // 161: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	112, // 162: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	111, // 163: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 164: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 165: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 166: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 167: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 168: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	114, // 169: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 170: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	115, // 171: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 172: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 173: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	113, // 174: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	113, // 175: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	119, // 176: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 177: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	115, // 178: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	116, // 179: muster.v1.Push.self:type_name -> muster.v1.Self
+	117, // 180: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	118, // 181: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	120, // 182: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	121, // 183: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	122, // 184: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	110, // 185: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	100, // 186: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	93,  // 187: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	89,  // 188: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	81,  // 189: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	73,  // 190: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	69,  // 191: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	76,  // 192: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	124, // 193: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	124, // 194: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	195, // [195:195] is the sub-list for method output_type
+	195, // [195:195] is the sub-list for method input_type
+	195, // [195:195] is the sub-list for extension type_name
+	193, // [193:195] is the sub-list for extension extendee
+	0,   // [0:193] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -11850,6 +12620,9 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Append)(nil),
 		(*Command_Scheduled)(nil),
 		(*Command_RoomMute)(nil),
+		(*Command_LobbySeat)(nil),
+		(*Command_LobbyReserve)(nil),
+		(*Command_LobbyInvite)(nil),
 		(*Command_WebpushKey)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{
@@ -11901,6 +12674,9 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Append)(nil),
 		(*Reply_Scheduled)(nil),
 		(*Reply_RoomMute)(nil),
+		(*Reply_LobbySeat)(nil),
+		(*Reply_LobbyReserve)(nil),
+		(*Reply_LobbyInvite)(nil),
 		(*Reply_WebpushKey)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{}
@@ -11909,16 +12685,16 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[36].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[46].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[72].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[81].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[52].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[78].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[87].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   114,
+			NumMessages:   120,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

@@ -15,7 +15,7 @@ import (
 
 func explainCommand() *cobra.Command {
 	var watcher string
-	var asJSON bool
+	var asJSON, lobby bool
 	cmd := &cobra.Command{
 		Use:   "explain USER",
 		Short: "Tell why a user shows what it shows: sessions, timers, claims, transitions",
@@ -28,6 +28,9 @@ func explainCommand() *cobra.Command {
 			path := "/v1/explain/" + url.PathEscape(args[0])
 			if watcher != "" {
 				path += "?watcher=" + url.QueryEscape(watcher)
+			}
+			if lobby {
+				path = "/v1/rooms/" + url.PathEscape(args[0]) + "/explain"
 			}
 			doc, err := client.get(cmd.Context(), path)
 			if err != nil {
@@ -42,6 +45,8 @@ func explainCommand() *cobra.Command {
 	}
 	addAPIFlags(cmd)
 	cmd.Flags().StringVar(&watcher, "watcher", "", "also tell what this user may see, and which rule hides the rest")
+	cmd.Flags().BoolVar(&lobby, "lobby", false, "the name is a lobby's: its seats, and its last changes with their causes")
+	cmd.MarkFlagsMutuallyExclusive("lobby", "watcher")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the document as it came")
 	return cmd
 }

@@ -98,6 +98,9 @@ func TestEraseAsksOneByOne(t *testing.T) {
 		core, asked := newFake(t), 0
 		var busy sync.Mutex
 		a := newAPI(t, callerFunc(func(ctx context.Context, up *link.Up) (*link.Down, error) {
+			if up.GetAsk().GetErased() != nil { // which looks through nobody
+				return core.Call(ctx, up)
+			}
 			if !busy.TryLock() {
 				return nil, errors.New("two at a time")
 			}

@@ -152,7 +152,7 @@ func (f *fakeCore) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	if up.Shard >= link.Shards {
 		f.t.Errorf("shard %d", up.Shard)
 	}
-	if up.GetAsk().GetNaming() == nil { // which goes to every shard
+	if up.GetAsk().GetNaming() == nil && up.GetAsk().GetErased() == nil { // which go to every shard
 		f.sent = append(f.sent, proto.Clone(up).(*link.Up))
 	}
 	if err := f.down[up.Shard]; err != nil {
@@ -304,6 +304,9 @@ func (f *fakeCore) ask(shard uint32, ask *link.Ask) *link.Answer {
 			a.Contacts = []*link.ContactRow{{User: pages[at]}}
 			a.More, a.After = at+1 < len(pages), strings.Repeat("x", at+1)
 		}
+	case *link.Ask_Lobby:
+		f.mine(shard, ask.App, link.KindRoom, what.Lobby)
+		a.Json = `{"changes":[]}`
 	case *link.Ask_Outbox:
 		f.mine(shard, ask.App, link.KindUser, what.Outbox)
 		a.Json = `{"epoch":"9f00000000000001","head":44}`

@@ -243,10 +243,18 @@ func (a *API) listMembers(
 	return out, err
 }
 
-func (a *API) joinRoom(ctx context.Context, in *LastingPath) (out reply[wire.RoomState, *wire.RoomState], err error) {
-	r, err := a.tell(ctx, in.User, &wire.Command{
-		Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{Room: in.Room}},
-	})
+type joinRequest struct {
+	LastingPath
+	Body *inRoom[wire.RoomJoin, *wire.RoomJoin]
+}
+
+func (a *API) joinRoom(ctx context.Context, in *joinRequest) (out reply[wire.RoomState, *wire.RoomState], err error) {
+	m := &wire.RoomJoin{}
+	if in.Body != nil {
+		m = in.Body.of
+	}
+	m.Room = in.Room
+	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
 	out.of = r.GetRoomJoin()
 	return out, err
 }

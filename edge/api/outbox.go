@@ -77,6 +77,9 @@ func (a *API) erase(ctx context.Context, in *eraseRequest) (empty, error) {
 			User: in.ID, What: &link.Act_Erase{Erase: true}, Naming: part, Messages: in.Messages == "erase",
 		})
 	}
+	if err == nil {
+		err = a.leaveLobbies(ctx, &link.Erased{User: in.ID, Messages: in.Messages == "erase"})
+	}
 	if err == nil && (mixed || unknown) {
 		err = Fail(wire.CodeNotReady, request.Upgrading,
 			"the user is erased, but others may still name it in rules and grants: repeat this when all nodes are upgraded")

@@ -26,6 +26,7 @@ var protocol = sync.OnceValue(func() (names []string) {
 // only these names themselves allow them, or the server for all tokens without caps.
 var rooms = []string{
 	"room.create", "room.join", "room.quit", "room.add", "room.remove", "room.set", "room.end", "room.mute",
+	"lobby.seat", "lobby.reserve", "lobby.invite",
 	"send", "edit", "delete", "cast", "react", "append", "scheduled",
 }
 

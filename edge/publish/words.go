@@ -5,7 +5,9 @@ import "muster/actors/presence"
 // Words of the wire for the numbers of package presence.
 var (
 	classes = presence.Urgencies
-	types   = [...]string{presence.MessageEntry: "message", presence.NotifyEntry: "notify_when"}
+	types   = [...]string{
+		presence.MessageEntry: "message", presence.NotifyEntry: "notify_when", presence.LobbyEntry: "lobby",
+	}
 	reasons = [...]string{
 		presence.GapAcked: "acked", presence.GapExpired: "ttl", presence.GapCollapsed: "collapsed",
 		presence.GapOverflow: "overflow", presence.GapPurged: "purged",

@@ -23,6 +23,10 @@ func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
 		users = append(slices.Clip(m.RoomCreate.Members), from.User)
 	case *wire.Command_RoomAdd:
 		users = m.RoomAdd.Users
+	case *wire.Command_LobbyReserve:
+		users = m.LobbyReserve.Users
+	case *wire.Command_LobbyInvite:
+		users = m.LobbyInvite.Users
 	case *wire.Command_RoomJoin:
 		users = []string{from.User}
 	default:

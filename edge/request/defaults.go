@@ -7,15 +7,14 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
 
 	"muster/clients/wire"
 )
 
-// RoomDefaults reads the setting of that name: kind:setting=value.
+// RoomDefaults reads the setting of that name: kind:setting=value, where setting may be a path such as lobby.capacity.
 func RoomDefaults(list []string) (map[string]*wire.RoomSettings, error) {
 	kinds := map[string]*wire.RoomSettings{}
-	for _, line := range list {
+	for _, line := range whole(list) {
 		kind, pair, _ := strings.Cut(line, ":")
 		name, value, _ := strings.Cut(pair, "=")
 		kind, name, value = strings.TrimSpace(kind), strings.TrimSpace(name), strings.TrimSpace(value)
@@ -26,7 +25,7 @@ func RoomDefaults(list []string) (map[string]*wire.RoomSettings, error) {
 			value = strconv.Quote(value)
 		}
 		one := &wire.RoomSettings{}
-		if protojson.Unmarshal(fmt.Appendf(nil, "{%q:%s}", name, value), one) != nil {
+		if protojson.Unmarshal(nested(name, value), one) != nil {
 			return nil, fmt.Errorf("room-defaults: %q: a room has no setting %s that can be %s", line, name, value)
 		}
 		if bad := Settings(kind, one); bad != nil {
@@ -35,7 +34,29 @@ func RoomDefaults(list []string) (map[string]*wire.RoomSettings, error) {
 		if kinds[kind] == nil {
 			kinds[kind] = &wire.RoomSettings{}
 		}
-		proto.Merge(kinds[kind], one)
+		wire.ChangeSettings(kinds[kind], one)
 	}
 	return kinds, nil
+}
+
+// whole joins again what was split at the commas inside JSON.
+func whole(list []string) (lines []string) {
+	open := false
+	for _, piece := range list {
+		if open {
+			piece, lines = lines[len(lines)-1]+","+piece, lines[:len(lines)-1]
+		}
+		_, value, _ := strings.Cut(piece, "=")
+		open = strings.IndexAny(strings.TrimSpace(value), "[{") == 0 && !json.Valid([]byte(value))
+		lines = append(lines, piece)
+	}
+	return lines
+}
+
+// nested is an object that has a value at a path.
+func nested(path, value string) []byte {
+	if name, rest, deeper := strings.Cut(path, "."); deeper {
+		path, value = name, string(nested(rest, value))
+	}
+	return fmt.Appendf(nil, "{%q:%s}", path, value)
 }

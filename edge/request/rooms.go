@@ -54,7 +54,7 @@ func createdRoom(from Caller, m *wire.RoomCreate) (room, client string) {
 	if from.Backend && m.Room != "" {
 		return m.Room, ""
 	}
-	return wire.RoomName(m.Kind, from.User, m.ClientId), ""
+	return wire.RoomName(m.Kind, from.User, m.ClientId), m.ClientId
 }
 
 func checkCreate(from Caller, m *wire.RoomCreate) *Fault {
@@ -76,7 +76,10 @@ func checkCreate(from Caller, m *wire.RoomCreate) *Fault {
 	if bad := from.users("room.create.members", m.Members); bad != nil {
 		return bad
 	}
-	return Settings(m.Room, m.Settings).In("room.create.settings")
+	return cmp.Or(
+		Settings(m.Room, m.Settings).In("room.create.settings"), document(from, "room.create", m.Document),
+		seatType(m.Type).In("room.create.type"), memberData(from, "room.create", m.Data),
+	)
 }
 
 // Settings says what is wrong with those of a room; of is its id, or its kind.
@@ -235,7 +238,10 @@ func oneself(from Caller, name, room string) *Fault {
 	return madeRoom(room).In(name + ".room")
 }
 
-func checkJoin(from Caller, m *wire.RoomJoin) *Fault { return oneself(from, "room.join", m.Room) }
+func checkJoin(from Caller, m *wire.RoomJoin) *Fault {
+	return cmp.Or(oneself(from, "room.join", m.Room), wishes(from, m))
+}
+
 func checkQuit(from Caller, m *wire.RoomQuit) *Fault { return oneself(from, "room.quit", m.Room) }
 
 func checkAdd(from Caller, m *wire.RoomAdd) *Fault {
@@ -283,31 +289,37 @@ func checkSet(from Caller, m *wire.RoomSet) *Fault {
 	if m.Settings == nil && m.Document == nil {
 		return Bad("room.set: want settings, document or both")
 	}
-	d := m.Document
-	for name, change := range map[string]string{"public": d.GetPublic(), "members": d.GetMembers(),
-		"owner": d.GetOwner(), "server": d.GetServer()} {
-		if change == "" {
-			continue
-		}
-		if change[0] != '{' {
-			return Bad("room.set.document.%s: want a JSON object", name)
-		}
-		if bad := body(from, change); bad != nil {
-			return bad.In("room.set.document." + name)
-		}
-		if most := wire.MaxRawDepth - 2; wire.Nested([]byte(change)) > most { // in an entry it lies deeper than a body
-			return Bad("room.set.document.%s: nested deeper than %d", name, most)
-		}
-	}
-	return Settings(m.Room, m.Settings).In("room.set.settings")
+	return cmp.Or(document(from, "room.set", m.Document), Settings(m.Room, m.Settings).In("room.set.settings"))
 }
 
-// Present says what there is, where a core has refused a change because somebody else was first; empty: nothing more
-// than that.
+// document checks the patches of a command for a room's document. In an entry they lie deeper than a body.
+func document(from Caller, command string, d *wire.RoomDocument) *Fault {
+	part := func(name, change string) *Fault {
+		return patch(from, change, wire.MaxRawDepth-2).In(command + ".document." + name)
+	}
+	return cmp.Or(part("public", d.GetPublic()), part("members", d.GetMembers()), part("owner", d.GetOwner()),
+		part("server", d.GetServer()))
+}
+
+// patch says what is wrong with a JSON merge patch. It may be absent.
+func patch(from Caller, change string, depth int) *Fault {
+	switch {
+	case change == "":
+		return nil
+	case change[0] != '{':
+		return Bad("want a JSON object")
+	}
+	if bad := body(from, change); bad != nil || wire.Nested([]byte(change)) <= depth {
+		return bad
+	}
+	return Bad("nested deeper than %d", depth)
+}
+
+// Present is the JSON that goes with a refusal, such as what there is where somebody else was first; empty: none.
 func Present(d *link.Acted) string {
 	r := &wire.Reply{}
 	if d.GetCode() != link.Code_CONFLICT || proto.Unmarshal(d.GetReply(), r) != nil || r.GetRoomSet() == nil {
-		return ""
+		return d.GetData()
 	}
 	return string(r.GetRoomSet().AppendJSON(nil))
 }

@@ -1369,7 +1369,7 @@ components:
         code:
           type: integer
         data:
-          description: "Of CONFLICT: what there is now, as the command would have answered."
+          description: "Of CONFLICT: what there is now, as the command would have answered. Of FULL: {\"waiting\":n}, how many wait in line."
         message:
           description: For developers, not for users.
           type: string
@@ -1482,12 +1482,18 @@ components:
       additionalProperties: true
       description: LobbySettings are the rules of a lobby. What is absent stays as it is, or as it is by default.
       properties:
+        build:
+          description: Who joins has to name the same; at most 64 bytes.
+          type: string
         capacity:
-          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+          description: "How many seats it has, without those of spectators: 1 to 1,000; if absent as many as its types have, or 8. It cannot be less than are taken."
           type: integer
         check_ms:
           description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
           type: integer
+        conversation:
+          description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
+          type: boolean
         countdown_ms:
           description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
           type: integer
@@ -1506,6 +1512,9 @@ components:
         lease_ms:
           description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
           type: integer
+        locked:
+          description: Nobody joins but those for whom a seat is held. Members come back as ever.
+          type: boolean
         min_ready:
           description: "How many players have to be ready; absent or 0: all. Spectators never count."
           type: integer
@@ -1518,9 +1527,17 @@ components:
         server:
           description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
           type: string
+        spectators:
+          description: "How many seats of the type spectator it has: 0 to 100; if absent 10."
+          type: integer
         start:
           description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
           type: string
+        types:
+          description: Its teams or parts, at most 32. They replace all that there were; who had a type that is gone gets another.
+          items:
+            $ref: "#/components/schemas/muster.v1.SeatType"
+          type: array
         unready_ms:
           description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
           type: integer
@@ -1533,7 +1550,7 @@ components:
           description: Until when it may not write.
           type: integer
         reason:
-          description: "Why it has no seat any more: left, kicked, banned or timeout."
+          description: "Why it has no seat any more: left, kicked, banned, timeout or revoked."
           type: string
         role:
           description: "member, moderator or owner; absent: no member any more"
@@ -1823,6 +1840,9 @@ components:
         muted_until:
           description: Until when this user may not write.
           type: integer
+        place:
+          description: "Of a lobby: this user waits in line, and is the next if this is 1."
+          type: integer
         role:
           description: "This user's: member, moderator or owner; absent: it does not belong to the room."
           enum:
@@ -1832,6 +1852,8 @@ components:
           type: string
         room:
           type: string
+        self:
+          description: "Of a lobby: what this user keeps with its seat for itself."
         settings:
           $ref: "#/components/schemas/muster.v1.RoomSettings"
         ver:
@@ -1871,15 +1893,20 @@ components:
         owner:
           description: Its user owns the lobby.
           type: boolean
+        public:
+          description: What its user keeps with it for all members.
         ready:
           description: Its user is ready to play.
           type: boolean
         state:
-          description: taken
+          description: "taken, or reserved: its user has not joined yet"
           type: string
         successor:
           description: Its place among those whom the owner has named, from 1.
           type: integer
+        type:
+          description: "One of the lobby's types, or spectator; absent: the lobby has none."
+          type: string
         until:
           description: "When it is freed, unless something happens before; absent: never."
           type: integer
@@ -1889,6 +1916,29 @@ components:
       required:
         - number
         - state
+      type: object
+    muster.v1.SeatType:
+      additionalProperties: true
+      description: SeatType is a team, or a part that some play.
+      properties:
+        by:
+          description: "Who chooses it: self (if absent), or owner: moderators and the application."
+          enum:
+            - self
+            - owner
+          type: string
+        capacity:
+          description: How many seats it has.
+          type: integer
+        min:
+          description: How many of them are needed. Who names no type gets these first.
+          type: integer
+        type:
+          description: "Its name: [A-Za-z0-9._@+=-]{1,32}, but not spectator."
+          type: string
+      required:
+        - type
+        - capacity
       type: object
     muster.v1.Send:
       additionalProperties: true
@@ -2837,6 +2887,28 @@ paths:
                 client_id:
                   description: A UUIDv7 or ULID with the server's time, made when it is first sent. The same id again is the same room.
                   type: string
+                data:
+                  additionalProperties: false
+                  description: "Of a lobby: what this user keeps with its seat."
+                  properties:
+                    public:
+                      description: For all members.
+                    self:
+                      description: For this user alone.
+                  type: object
+                document:
+                  additionalProperties: false
+                  description: What its document begins with. The part server is the application's.
+                  properties:
+                    members:
+                      description: For members; at most 16 KiB, as the others.
+                    owner:
+                      description: For the owner.
+                    public:
+                      description: For all who may know of the room; at most 2 KiB.
+                    server:
+                      description: For the application alone.
+                  type: object
                 kind:
                   description: "What sort of room it is, in the application's words, such as team: [A-Za-z0-9._@+=-]{1,32}. Its id is made of that, a colon and what the server adds."
                   type: string
@@ -2886,12 +2958,18 @@ paths:
                       additionalProperties: false
                       description: "Makes it a lobby, when it is made: a room whose members have seats."
                       properties:
+                        build:
+                          description: Who joins has to name the same; at most 64 bytes.
+                          type: string
                         capacity:
-                          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                          description: "How many seats it has, without those of spectators: 1 to 1,000; if absent as many as its types have, or 8. It cannot be less than are taken."
                           type: integer
                         check_ms:
                           description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
                           type: integer
+                        conversation:
+                          description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
+                          type: boolean
                         countdown_ms:
                           description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
                           type: integer
@@ -2910,6 +2988,9 @@ paths:
                         lease_ms:
                           description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
                           type: integer
+                        locked:
+                          description: Nobody joins but those for whom a seat is held. Members come back as ever.
+                          type: boolean
                         min_ready:
                           description: "How many players have to be ready; absent or 0: all. Spectators never count."
                           type: integer
@@ -2922,9 +3003,38 @@ paths:
                         server:
                           description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
                           type: string
+                        spectators:
+                          description: "How many seats of the type spectator it has: 0 to 100; if absent 10."
+                          type: integer
                         start:
                           description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
                           type: string
+                        types:
+                          description: Its teams or parts, at most 32. They replace all that there were; who had a type that is gone gets another.
+                          items:
+                            additionalProperties: false
+                            description: SeatType is a team, or a part that some play.
+                            properties:
+                              by:
+                                description: "Who chooses it: self (if absent), or owner: moderators and the application."
+                                enum:
+                                  - self
+                                  - owner
+                                type: string
+                              capacity:
+                                description: How many seats it has.
+                                type: integer
+                              min:
+                                description: How many of them are needed. Who names no type gets these first.
+                                type: integer
+                              type:
+                                description: "Its name: [A-Za-z0-9._@+=-]{1,32}, but not spectator."
+                                type: string
+                            required:
+                              - type
+                              - capacity
+                            type: object
+                          type: array
                         unready_ms:
                           description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                           type: integer
@@ -2943,6 +3053,9 @@ paths:
                       description: The least time between two messages of one member; at most 3,600,000.
                       type: integer
                   type: object
+                type:
+                  description: "Of a lobby: the type of this user's seat."
+                  type: string
               type: object
         required: true
       responses:
@@ -3241,12 +3354,18 @@ paths:
                       additionalProperties: false
                       description: "Makes it a lobby, when it is made: a room whose members have seats."
                       properties:
+                        build:
+                          description: Who joins has to name the same; at most 64 bytes.
+                          type: string
                         capacity:
-                          description: "How many seats it has: 1 to 1,000; if absent 8. It cannot be less than are taken."
+                          description: "How many seats it has, without those of spectators: 1 to 1,000; if absent as many as its types have, or 8. It cannot be less than are taken."
                           type: integer
                         check_ms:
                           description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
                           type: integer
+                        conversation:
+                          description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
+                          type: boolean
                         countdown_ms:
                           description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
                           type: integer
@@ -3265,6 +3384,9 @@ paths:
                         lease_ms:
                           description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
                           type: integer
+                        locked:
+                          description: Nobody joins but those for whom a seat is held. Members come back as ever.
+                          type: boolean
                         min_ready:
                           description: "How many players have to be ready; absent or 0: all. Spectators never count."
                           type: integer
@@ -3277,9 +3399,38 @@ paths:
                         server:
                           description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
                           type: string
+                        spectators:
+                          description: "How many seats of the type spectator it has: 0 to 100; if absent 10."
+                          type: integer
                         start:
                           description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
                           type: string
+                        types:
+                          description: Its teams or parts, at most 32. They replace all that there were; who had a type that is gone gets another.
+                          items:
+                            additionalProperties: false
+                            description: SeatType is a team, or a part that some play.
+                            properties:
+                              by:
+                                description: "Who chooses it: self (if absent), or owner: moderators and the application."
+                                enum:
+                                  - self
+                                  - owner
+                                type: string
+                              capacity:
+                                description: How many seats it has.
+                                type: integer
+                              min:
+                                description: How many of them are needed. Who names no type gets these first.
+                                type: integer
+                              type:
+                                description: "Its name: [A-Za-z0-9._@+=-]{1,32}, but not spectator."
+                                type: string
+                            required:
+                              - type
+                              - capacity
+                            type: object
+                          type: array
                         unready_ms:
                           description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
                           type: integer
@@ -3396,6 +3547,140 @@ paths:
       summary: Show something to those who are in a room
       tags:
         - rooms that last
+  /v1/rooms/{room}/explain:
+    get:
+      description: "Its node, seats, invites, line and last 500 changes with their causes. For humans: its fields may change."
+      operationId: explain-lobby
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: A lobby, such as game:7
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A lobby, such as game:7
+            maxLength: 128
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                description: Any JSON value
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: How a lobby stands, and why
+      tags:
+        - lobbies
+  /v1/rooms/{room}/invites:
+    post:
+      description: Their outboxes tell them.
+      operationId: invite
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: LobbyInvite lets users join once, whatever the setting join says, and tells them so by their outboxes. It is for moderators; where join is everyone or friends all members invite, without hold and end.
+              properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                end:
+                  description: Revokes their invites instead.
+                  type: boolean
+                hold:
+                  description: "Seats are reserved for so long: for all of them, or FULL."
+                  type: boolean
+                ttl_ms:
+                  description: 10,000 to 604,800,000; if absent 600,000.
+                  type: integer
+                type:
+                  description: "Of their seats; absent: as they choose."
+                  type: string
+                users:
+                  description: At most 64. Who does not want to be added by this user is left out, as with room.add.
+                  items:
+                    type: string
+                  type: array
+              required:
+                - users
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Invite users, or revoke that
+      tags:
+        - lobbies
   /v1/rooms/{room}/join:
     post:
       description: "As the user would: the log says that it joined."
@@ -3434,6 +3719,35 @@ paths:
             pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
             patternDescription: the id of a room that was made, such as team:general
             type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: RoomJoin makes this user a member, if the room's settings let it.
+              properties:
+                build:
+                  description: Of the game. A lobby that names another one answers WRONG_BUILD.
+                  type: string
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                data:
+                  additionalProperties: false
+                  description: "In a lobby: what this user keeps with its seat."
+                  properties:
+                    public:
+                      description: For all members.
+                    self:
+                      description: For this user alone.
+                  type: object
+                type:
+                  description: "In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type."
+                  type: string
+                wait:
+                  description: "Instead of FULL: wait in line, for 10 minutes from the last such command. The answer has place. When it is this user's turn a seat is reserved for 15 s, and its outbox says so: then it joins again, with a new client_id."
+                  type: boolean
+              type: object
       responses:
         "200":
           content:
@@ -3638,6 +3952,9 @@ paths:
                   muted_until:
                     description: Until when this user may not write.
                     type: integer
+                  place:
+                    description: "Of a lobby: this user waits in line, and is the next if this is 1."
+                    type: integer
                   results:
                     description: One per user named
                     items:
@@ -3652,6 +3969,8 @@ paths:
                     type: string
                   room:
                     type: string
+                  self:
+                    description: "Of a lobby: what this user keeps with its seat for itself."
                   settings:
                     $ref: "#/components/schemas/muster.v1.RoomSettings"
                   ver:
@@ -3856,6 +4175,9 @@ paths:
                   muted_until:
                     description: Until when this user may not write.
                     type: integer
+                  place:
+                    description: "Of a lobby: this user waits in line, and is the next if this is 1."
+                    type: integer
                   results:
                     description: One per user named
                     items:
@@ -3870,6 +4192,8 @@ paths:
                     type: string
                   room:
                     type: string
+                  self:
+                    description: "Of a lobby: what this user keeps with its seat for itself."
                   settings:
                     $ref: "#/components/schemas/muster.v1.RoomSettings"
                   ver:
@@ -4582,6 +4906,181 @@ paths:
       summary: Say how far a user has read a room
       tags:
         - rooms that last
+  /v1/rooms/{room}/reservations:
+    post:
+      description: For all of them, or the answer is FULL.
+      operationId: reserve
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: "LobbyReserve holds seats for users until they join: for all of them, or FULL. It is for moderators. Who does not want to be added by this user is left out, as with room.add."
+              properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                end:
+                  description: Ends their reservations instead.
+                  type: boolean
+                ttl_ms:
+                  description: 1,000 to 120,000; if absent 15,000.
+                  type: integer
+                type:
+                  description: "Of the seats; absent: any, and the same for all if they fit."
+                  type: string
+                users:
+                  description: At most 64. A reservation that there is gets the new time.
+                  items:
+                    type: string
+                  type: array
+              required:
+                - users
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomState"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Hold seats for users, or end that
+      tags:
+        - lobbies
+  /v1/rooms/{room}/seats:
+    post:
+      description: All of it is one change, or nothing is done.
+      operationId: seat
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: LobbySeat gives seats other types and changes this user's data, all in one change or not at all.
+              properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                data:
+                  additionalProperties: false
+                  description: MemberData changes what a member keeps with its seat, by JSON merge patches (RFC 7386). Both parts have at most 4 KiB together, those of all members 128 KiB.
+                  properties:
+                    public:
+                      description: For all members.
+                    self:
+                      description: For this user alone.
+                  type: object
+                moves:
+                  description: At most 100. Only moderators move others. Two may swap between full teams.
+                  items:
+                    additionalProperties: false
+                    description: Move gives a seat another type.
+                    properties:
+                      type:
+                        description: "One of the lobby's, or spectator; absent: any but that."
+                        type: string
+                      user:
+                        description: "Absent: this user."
+                        type: string
+                    type: object
+                  type: array
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Move people between teams, or change a member's data
+      tags:
+        - lobbies
   /v1/users/{id}:
     delete:
       description: Its sessions end; outbox, devices, relations, rules and claims go, and others forget it as a contact. Its revocations stay, so that old tokens do not bring it back. In rooms that last its messages stay, without its name, or go with it. It may be repeated safely.

@@ -1,0 +1,111 @@
+package actors
+
+import (
+	"time"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/clients/wire"
+)
+
+// What a shard does for lobbies beyond what it does for all rooms that last.
+
+// maxJoins is how many commands may wait for a lobby before it takes no more joins.
+const maxJoins = 1024
+
+// canTake says whether an actor is given a command now, and why not. Who has a seat leaves and comes back under any
+// load.
+func (s *shardActor) canTake(of core.Actor, in *chat.Input) (link.Code, string) {
+	code, why := s.canKeep(changes(in.Wire))
+	joins, waiting := in.Wire.GetRoomJoin() != nil, len(s.waiting[of])
+	if q := s.commitQueues[of]; q != nil {
+		waiting += len(q.results)
+	}
+	crowded := joins && code == link.Code_OK && waiting >= maxJoins
+	if !crowded && (code != link.Code_BUSY || !joins && in.Wire.GetRoomQuit() == nil) || of.Kind != chat.RoomKind {
+		return code, why
+	}
+	switch room := s.lastingRoom(of.Key); {
+	case room.Expects(in.User, ownRows{s, of}):
+		return link.Code_OK, ""
+	case crowded && room.IsLobby():
+		s.node.stats.Lobbies[chat.LobbyBusy].Add(1)
+		return link.Code_BUSY, "too many wait to join"
+	}
+	return code, why
+}
+
+// noteLobby counts what a step has done, and lets an edge answer for a lobby that is full.
+func (s *shardActor) noteLobby(a *activation, out *chat.Output, reply *link.Down) {
+	for _, c := range out.Counts {
+		s.node.stats.Lobbies[c].Add(1)
+	}
+	if r := reply.GetActed(); r != nil && out.Reply.ToAll {
+		a.own().Actor.(*chat.Room).Inside(func(user string) { r.Inside = append(r.Inside, link.Mark(user)) })
+	}
+}
+
+// proposeLetters sends entries to the outboxes of users.
+func (s *shardActor) proposeLetters(p *proposal, from core.Actor, letters []chat.Letter, now time.Time) {
+	for _, l := range letters {
+		s.proposeTransfer(p, row.StoredTransfer{
+			From: from, To: core.Actor{Key: core.Key{App: from.App, User: l.To}}, At: now,
+			What: presence.Publish{
+				Type: presence.LobbyEntry, Sender: l.From, Body: l.Body, Class: presence.Normal,
+				TTL: time.Duration(l.TTLMs) * time.Millisecond, Collapse: wire.RoomName("lobby", from.User),
+			},
+		})
+	}
+}
+
+// indexed appends whom a brief room names. That is the row which the user's list would have, but in the room's shard:
+// it costs no transfer, and an erasure asks all shards.
+func indexed(writes []Write, room core.Key, index []chat.Naming) []Write {
+	for _, n := range index {
+		put := core.Put{Row: core.Row{Kind: chat.OfLeft, ID: room.User}}
+		if n.Names {
+			put.Value = &chat.Kept{}
+		}
+		writes = row.Puts(writes, listOf(core.Key{App: room.App, User: n.User}), []core.Put{put})
+	}
+	return writes
+}
+
+// askErased has this shard's lobbies forget a user, and answers when that is sure to happen.
+func (s *shardActor) askErased(e core.Edge, answer *link.Answer, app string, m *link.Erased, now time.Time) {
+	k, p := core.Key{App: app, User: m.GetUser()}, &proposal{byCommand: true}
+	home := s.holds(k, link.KindUser) // where the erasure itself has done it
+	if answer.Code, answer.Message = s.canKeep(!home); answer.Code == link.Code_OK && !home {
+		s.forgetRooms(p, k, m.GetMessages(), now)
+	}
+	if len(p.writes) == 0 {
+		s.answer(e, answer)
+	} else if s.propose(p, now) != nil {
+		answer.Code, answer.Message = link.Code_UNAVAILABLE, noRoom
+		s.answer(e, answer)
+	} else {
+		s.reads = append(s.reads, heldRead{s.seq, e, &link.Down{Body: &link.Down_Answer{Answer: answer}}})
+	}
+}
+
+// askLobby answers how a lobby stands, and why.
+func (s *shardActor) askLobby(answer *link.Answer, k core.Key, now time.Time) {
+	if !s.holds(k, link.KindRoom) {
+		answer.Code, answer.Message = link.Code_BAD_REQUEST, "no such room in this shard"
+		return
+	}
+	x, refused := s.lastingRoom(k).Explain(now, s.rowsOf(k))
+	if answer.Code, answer.Message = link.Code(refused.Code), refused.Message; x == nil {
+		return
+	}
+	withJSON(answer, struct {
+		Node     string `json:"node"`
+		Shard    uint32 `json:"shard"`
+		Term     uint64 `json:"term"`
+		Resident bool   `json:"resident"`
+		*chat.ExplainedLobby
+	}{s.node.cfg.Name, s.shard, s.core.Term(), s.own[roomOf(k)] != nil, x})
+}

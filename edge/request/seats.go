@@ -1,0 +1,118 @@
+package request
+
+import (
+	"cmp"
+
+	"muster/clients/wire"
+)
+
+// seatSettings says what is wrong with the seats that a lobby is to have.
+func seatSettings(m *wire.LobbySettings) *Fault {
+	switch n := m.GetCapacity(); {
+	case m == nil:
+		return nil
+	case m.Capacity != nil && (n < 1 || n > wire.MaxSeats):
+		return Bad("capacity: want 1 to %d", wire.MaxSeats)
+	case m.GetSpectators() > wire.MaxSpectators:
+		return Bad("spectators: want at most %d", wire.MaxSpectators)
+	case len(m.GetBuild()) > wire.MaxBuild:
+		return Bad("build: more than %d bytes", wire.MaxBuild)
+	}
+	return seatTypes(m.Types).In("types")
+}
+
+func seatTypes(types []*wire.SeatType) *Fault {
+	if len(types) > wire.MaxSeatTypes {
+		return Bad("more than %d", wire.MaxSeatTypes)
+	}
+	names, seats := map[string]bool{}, uint64(0)
+	for _, t := range types {
+		seats += uint64(t.Capacity)
+		switch {
+		case t.Type == "" || seatType(t.Type) != nil:
+			return Bad("type: " + wantKind)
+		case t.Type == wire.Spectator:
+			return Bad("type: spectator is there already: see spectators")
+		case names[t.Type]:
+			return Bad("type: %s comes twice", t.Type)
+		case t.Capacity < 1 || seats > wire.MaxSeats:
+			return Bad("capacity: want at least 1, and at most %d in all", wire.MaxSeats)
+		case t.Min > t.Capacity:
+			return Bad("min: more than capacity")
+		}
+		if bad := oneOf(t.By, "self", "owner"); bad != nil {
+			return bad.In("by")
+		}
+		names[t.Type] = true
+	}
+	return nil
+}
+
+// seatType says what is wrong with the name of one. It may be absent.
+func seatType(name string) *Fault {
+	if name != "" && (!wire.ValidID(name) || len(name) > wire.MaxSeatType) {
+		return Bad(wantKind)
+	}
+	return nil
+}
+
+func memberData(from Caller, command string, d *wire.MemberData) *Fault {
+	if d != nil && from.User == "" {
+		return Bad("%s.data: whose? name a user", command)
+	}
+	return cmp.Or(patch(from, d.GetPublic(), ShallowDepth).In(command+".data.public"),
+		patch(from, d.GetSelf(), ShallowDepth).In(command+".data.self"))
+}
+
+// wishes checks what a join says of the seat.
+func wishes(from Caller, m *wire.RoomJoin) *Fault {
+	if len(m.Build) > wire.MaxBuild {
+		return Bad("room.join.build: more than %d bytes", wire.MaxBuild)
+	}
+	return cmp.Or(seatType(m.Type).In("room.join.type"), memberData(from, "room.join", m.Data))
+}
+
+func checkSeat(from Caller, m *wire.LobbySeat) *Fault {
+	switch {
+	case len(m.Moves) == 0 && m.Data == nil:
+		return Bad("lobby.seat: want moves, data or both")
+	case len(m.Moves) > wire.MaxMoves:
+		return Over("lobby.seat.moves: more than %d", wire.MaxMoves)
+	}
+	moved := map[string]bool{}
+	for _, move := range m.Moves {
+		user := cmp.Or(move.User, from.User)
+		if bad := cmp.Or(User(user, from.AnyUser).In("user"), seatType(move.Type).In("type")); bad != nil {
+			return bad.In("lobby.seat.moves")
+		}
+		if moved[user] {
+			return Bad("lobby.seat.moves: %s comes twice", user)
+		}
+		moved[user] = true
+	}
+	return cmp.Or(madeRoom(m.Room).In("lobby.seat.room"), memberData(from, "lobby.seat", m.Data))
+}
+
+func checkReserve(from Caller, m *wire.LobbyReserve) *Fault {
+	return forGuests(from, "lobby.reserve", m, 1000, 120_000)
+}
+
+func checkInvite(from Caller, m *wire.LobbyInvite) *Fault {
+	return forGuests(from, "lobby.invite", m, 10_000, 604_800_000)
+}
+
+// forGuests checks a command that lets some users in for a time.
+func forGuests(from Caller, name string, m interface {
+	GetRoom() string
+	GetUsers() []string
+	GetType() string
+	GetTtlMs() uint64
+}, least, most uint64) *Fault {
+	switch ms := m.GetTtlMs(); {
+	case len(m.GetUsers()) > wire.MaxGroup:
+		return Over(name+".users: more than %d", wire.MaxGroup)
+	case ms != 0 && (ms < least || ms > most):
+		return Bad("%s.ttl_ms: want %d to %d", name, least, most)
+	}
+	return cmp.Or(membersOf(from, name, m), seatType(m.GetType()).In(name+".type"))
+}

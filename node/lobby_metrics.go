@@ -1,0 +1,27 @@
+package node
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"muster/actors"
+	"muster/actors/chat"
+)
+
+// registerLobbies shows what happens in the lobbies of a core.
+func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
+	counter := func(c chat.Count, name, help string, labels prometheus.Labels) {
+		opts := prometheus.CounterOpts{Name: "muster_" + name + "_total", Help: help, ConstLabels: labels}
+		r.MustRegister(prometheus.NewCounterFunc(opts, func() float64 { return float64(stats.Lobbies[c].Load()) }))
+	}
+	counter(chat.LobbyMade, "lobbies_made", "Lobbies that were made.", nil)
+	counter(chat.LobbyEnded, "lobbies_ended", "Lobbies that have ended.", nil)
+	counter(chat.LobbyForgotten, "lobbies_forgotten", "Ended lobbies, not conversations, whose last row has gone.", nil)
+	counter(chat.LobbyFull, "lobby_full", "Commands for which a lobby had too few free seats.", nil)
+	counter(chat.LobbyBusy, "lobby_busy", "Joins refused because too many waited for one lobby.", nil)
+	for c, invariant := range map[chat.Count]string{
+		chat.BrokenCapacity: "capacity", chat.BrokenMembers: "members", chat.BrokenOwners: "owners",
+	} {
+		counter(c, "lobby_broken", "Changes after which a lobby was as it must never be. Always 0.",
+			prometheus.Labels{"invariant": invariant})
+	}
+}
