@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	muster "muster/clients/go"
 	"muster/clients/wire"
 	"muster/node"
@@ -28,21 +30,71 @@ func wantDeparture(t *testing.T, l *muster.Lobby, reason string) {
 	}
 }
 
-func TestGoLobby(t *testing.T) {
-	ctx, n := patient(t), start(t, node.Config{})
-	ann, bob, cat := connect(t, n, "ann", muster.Options{}), connect(t, n, "bob", muster.Options{}),
-		connect(t, n, "cat", muster.Options{})
-	anns := must(ann.CreateLobby(ctx, &muster.NewLobby{Kind: "game", Settings: &muster.RoomSettings{
-		Join: "everyone", Lobby: &muster.LobbySettings{Capacity: new(uint32(2))},
-	}}))
-	join := &muster.Join{Room: anns.ID()}
-	bobs := must(bob.JoinLobby(ctx, join))
-	if _, err := cat.JoinLobby(ctx, join); !errors.Is(err, &muster.Error{Code: wire.CodeFull}) {
-		t.Fatalf("the third of two: %v", err)
-	}
-	must(anns.Await(ctx, func(s muster.LobbyState) bool { return s.Seat("bob") != nil }))
-	if err := ann.RemoveMembers(ctx, anns.ID(), "bob"); err != nil {
+// good fails at once for any error.
+func good(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// wantSnapshot: what a client has made of the entries is what the server says.
+func wantSnapshot(t *testing.T, c *muster.Client, l *muster.Lobby) {
+	t.Helper()
+	want := must(c.GetRoom(patient(t), l.ID()))
+	want.Self = l.State().Self
+	for change, err := range l.Changes(patient(t)) {
+		if good(t, err); change.State.Head > want.Head { // a timer has fired
+			wantSnapshot(t, c, l)
+		} else if change.State.Head < want.Head {
+			continue
+		} else if got := change.State.RoomState; !proto.Equal(got, want) {
+			t.Errorf("got  %s\nwant %s", got.AppendJSON(nil), want.AppendJSON(nil))
+		}
+		return
+	}
+}
+
+func TestGoLobbySeats(t *testing.T) {
+	ctx, n := patient(t), start(t, node.Config{})
+	ann, bob := connect(t, n, "ann", muster.Options{}), connect(t, n, "bob", muster.Options{})
+	cat := connect(t, n, "cat", muster.Options{Outbox: new(muster.MemoryPosition)})
+	anns := must(ann.CreateLobby(ctx, &muster.NewLobby{Kind: "game", Type: "red", Settings: &muster.RoomSettings{
+		Lobby: &muster.LobbySettings{
+			Capacity: new(uint32(2)),
+			Types:    []*muster.SeatType{{Type: "red", Capacity: 2}, {Type: "blue", Capacity: 1}},
+		},
+	}}))
+	good(t, anns.Reserve(ctx, &muster.Reservation{Users: []string{"bob"}, TtlMs: 120_000}),
+		anns.Invite(ctx, &muster.Invitation{Users: []string{"cat"}}))
+	bobs := must(bob.JoinLobby(ctx, &muster.Join{Room: anns.ID()}))
+	_, err := cat.JoinLobby(ctx, &muster.Join{Room: anns.ID()})
+	if !errors.Is(err, &muster.Error{Code: wire.CodeFull}) {
+		t.Fatalf("the third of two: %v", err)
+	}
+	must(bobs.Send(ctx, "hi"))
+	good(t, bobs.Move(ctx, &muster.Move{Type: "red"}), bobs.SetData(ctx, &muster.MemberData{Public: `{"hat":1}`}),
+		anns.Set(ctx, &muster.LobbySettings{Spectators: new(uint32(3))}, &muster.RoomDocument{Public: `{"map":"ice"}`}))
+	wantSnapshot(t, ann, anns)
+	wantSnapshot(t, bob, bobs)
+
+	waited := make(chan error)
+	go func() {
+		_, err := cat.JoinLobby(ctx, &muster.Join{Room: anns.ID(), Wait: true})
+		waited <- err
+	}()
+	dan := connect(t, n, "dan", muster.Options{})
+	good(t, anns.Invite(ctx, &muster.Invitation{Users: []string{"dan"}}))
+	for inLine := false; !inLine; {
+		_, err := dan.JoinLobby(ctx, &muster.Join{Room: anns.ID()})
+		var full *muster.Error
+		if !errors.As(err, &full) {
+			t.Fatal(err)
+		}
+		inLine = full.Data == `{"waiting":1}`
+	}
+	good(t, anns.Kick(ctx, "bob"), <-waited)
 	wantDeparture(t, bobs, "kicked")
+	good(t, anns.Quit(ctx))
+	wantDeparture(t, anns, "left")
 }

@@ -48,7 +48,7 @@ func (c *Client) JoinLobby(ctx context.Context, m *Join) (*Lobby, error) {
 			return c.follow(ctx, state, entered)
 		case state.Role != "":
 			return nil, refusal(wire.CodeBadRequest.Error(state.Room+" is no lobby; the user is a member now", 0))
-		case !state.Asking: // the answer to a repetition, when the seat is gone again
+		case state.Place == 0 && !state.Asking: // the answer to a repetition, when the seat is gone again
 			return nil, &Departure{}
 		}
 		if _, err := told.next(ctx, c, nil, time.After(askEvery)); err != nil {

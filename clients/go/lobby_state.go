@@ -18,7 +18,7 @@ type (
 )
 
 // LobbyState is a lobby at one entry of its log, Head. Its status and seats are in Lobby. Of the document it has the
-// parts public and members. Do not change it: it shares its parts with the next one.
+// parts public and members; Self is that of the last snapshot. Do not change it: it shares parts with the next one.
 type LobbyState struct{ *RoomState }
 
 // Seat is that of a user; nil if it has none.
