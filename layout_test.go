@@ -23,10 +23,14 @@ type rule struct {
 }
 
 var rules = map[string]rule{
+	"actors/directory": {
+		module:     []string{"actors/core", "actors/directory", "actors/link", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	".":               {},
 	"actors/core":     {thirdParty: []string{"google.golang.org/protobuf"}},
 	"actors/lobby":    {module: []string{"actors/core", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
-	"actors/chat":     {module: []string{"actors/core", "actors/lobby", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
+	"actors/chat":     {module: []string{"actors/core", "actors/directory/query", "actors/lobby", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
 	"actors/presence": {module: []string{"actors/core", "node/config", "clients/wire"}},
 	"actors/room":     {module: []string{"actors/core"}},
 	"actors/link": {
@@ -77,7 +81,7 @@ var rules = map[string]rule{
 	},
 	"edge/webpush/pushtest": {},
 	"edge/request": {
-		module:     []string{"actors/link", "actors/presence", "clients/wire", "edge/publish"},
+		module:     []string{"actors/directory/query", "actors/link", "actors/presence", "clients/wire", "edge/publish"},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},
 	"edge": {
@@ -96,7 +100,7 @@ var rules = map[string]rule{
 	},
 	"clients/js": {},
 	"clients/go": {
-		module:     []string{"clients/wire"},
+		module: []string{"clients/wire"},
 		thirdParty: []string{
 			"github.com/coder/websocket", "github.com/google/uuid", "github.com/evanphx/json-patch",
 			"google.golang.org/protobuf",
@@ -189,7 +193,7 @@ func TestImports(t *testing.T) {
 		}
 		for _, imp := range imports(t, file) {
 			checked++
-			if why := refuse(dir, imp, r); why != "" {
+			if why := refuse(dir, imp, r); why != "" && !(impure[imp] && generated(file)) {
 				t.Errorf("%s imports %q: %s", file, imp, why)
 			}
 		}
@@ -219,7 +223,8 @@ func refuse(dir, imp string, r rule) string {
 }
 
 func pure(dir string) bool {
-	return dir == "actors/core" || dir == "actors/presence" || dir == "actors/room" || dir == "edge/request"
+	return strings.HasPrefix(dir, "actors/directory") ||
+		dir == "actors/core" || dir == "actors/presence" || dir == "actors/room" || dir == "edge/request"
 }
 
 // What a pure core may not import. time stands for its types alone: see TestCoresArePure.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -102,6 +103,7 @@ type effects struct {
 	said     []*link.RoomSaid // goes before the reply
 	narrowed bool             // anybody may not be admitted to the room any more, …
 	lowered  []string         // … or just these
+	listing  *chat.Listing
 }
 
 // crash is what an activation panics with.

@@ -78,6 +78,9 @@ func (s *shardActor) ask(e presence.Edge, a *link.Ask, now time.Time) {
 	case *link.Ask_Vapid:
 		s.askVAPID(e, answer, w.Vapid, now)
 		return
+	case *link.Ask_Find:
+		s.askFind(e, a, now)
+		return
 	case *link.Ask_Letters:
 		s.askDeadLetters(e, a.GetCall(), w.Letters)
 		return

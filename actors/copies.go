@@ -11,6 +11,7 @@ func copyView(to *link.View, from *presence.View) {
 	to.Text = from.Text
 	to.Emoji = from.Emoji
 	to.Activity = from.Activity
+	to.Joinable = from.Joinable
 }
 
 func copyClaimOut(to *link.Claim, from *presence.Claim) {

@@ -102,6 +102,7 @@ func (s *shardActor) sweep(now time.Time) {
 	s.tidied = now
 	s.raiseFloors()
 	s.forgetGraphs(now)
+	s.tidyFinding(now)
 	s.dropEvents(now)
 	if hour := row.HourOf(now.Add(-row.Window)); hour != s.swept {
 		s.swept = hour

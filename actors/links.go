@@ -76,7 +76,8 @@ func (n *Node) EdgeUp(edge string, incarnation, epoch uint64, down link.Downlink
 func (n *Node) Up(m *link.Up) {
 	n.stats.Up.Add(1)
 	switch m.GetBody().(type) {
-	case nil, *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover: // these come from shards
+	case nil, *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover, // these come from shards
+		*link.Up_Listed, *link.Up_ListWanted:
 		n.stats.Malformed.Add(1)
 	default:
 		n.toShardActor(m)
@@ -87,7 +88,7 @@ func (n *Node) Up(m *link.Up) {
 // is not open here is answered MOVING: its source sends it again within two seconds. It does not block.
 func (n *Node) Routed(m *link.Up) {
 	switch m.GetBody().(type) {
-	case *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover:
+	case *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover, *link.Up_Listed, *link.Up_ListWanted:
 		n.toShardActor(m)
 	default:
 		n.stats.Malformed.Add(1)

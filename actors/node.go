@@ -257,6 +257,12 @@ type Stats struct {
 	Gated       atomic.Int64  // gauge: steps whose effects wait for a commit
 	Transfers   atomic.Int64  // gauge: transfers whose outcome is not known
 
+	Listed             atomic.Int64  // gauge: lobbies in the directories here
+	ListedWithoutLobby atomic.Uint64 // rows of the index that were found so: a fault
+	PagesMade          atomic.Uint64 // of lists; equal queries share one
+	QuickRefused       atomic.Uint64 // quick-joins that a lobby has sent on
+	CodesLimited       atomic.Uint64 // codes that were not looked up, after too many wrong ones
+
 	ReadBackIn    [len(ReadBackBuckets) + 1]atomic.Uint64 // passivated users read back and activated, by how long it took
 	ReadBackNanos atomic.Uint64                           // sum of it
 }

@@ -124,6 +124,7 @@ func (s *shardActor) restart(out *outlet, version uint64) {
 	s.out, s.confirming = out, 0
 	s.users, s.rooms, s.own = map[presence.Key]*activation{}, map[presence.Key]*activation{}, map[core.Actor]*activation{}
 	s.follows, s.waiting = follows{}, map[core.Actor][]waitingInput{}
+	s.forgetFinding()
 	s.announcing = map[presence.Edge]*roomsAnnounced{}
 	s.due, s.armed, s.deferred = deadlines{}, time.Time{}, false
 	online := s.scanOnline()
@@ -153,6 +154,7 @@ func (s *shardActor) endTerm(out *outlet) {
 	load.lost.Store(0)
 	s.answerUnknown(out)
 	s.refuseHeld(out)
+	s.forgetFinding()
 	s.stopAll()
 	if s.core != nil {
 		s.core.Close()

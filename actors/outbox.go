@@ -62,6 +62,7 @@ func (s *shardActor) sendEffects(a *activation, r *stepResult) {
 	for _, m := range e.said {
 		s.say(a.key, m)
 	}
+	s.announceListing(a.key, e.listing)
 	s.expel(a.key, e)
 	if r.reply != nil {
 		s.out.send(r.to, r.reply)

@@ -3,6 +3,7 @@ package actors
 import (
 	"cmp"
 	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -28,6 +29,7 @@ var ownKinds = map[string]ownKind{
 	chat.ListKind:   {link.KindUser, chat.RestoreList},
 	chat.PusherKind: {link.KindUser, chat.RestorePusher},
 	chat.TokenKind:  {link.KindUser, chat.RestoreToken},
+	chat.CodeKind:   {link.KindRoom, chat.RestoreCode},
 }
 
 // placeOf says by whose shard an actor of a kind is found.
@@ -92,6 +94,7 @@ func (s *shardActor) toOwn(m *link.Up, act *link.Act, now time.Time) {
 		return
 	}
 	in.Defaults = s.node.cfg.RoomDefaults[wire.KindOf(act.GetRoom())]
+	s.asSeeker(a, &in)
 	a.PostUserMessage(&ownInput{in, m})
 }
 
@@ -204,6 +207,7 @@ func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 	if m.in.Push = s.node.cfg.Push; a.kind() == chat.PusherKind {
 		m.in.Reach = s.reach(a.key, now)
 	}
+	m.in.Random = rand.Uint64()
 	out := a.own().Step(now, &m.in, ownRows{s, a.name()})
 	owed := len(s.transfers.order)
 	seq, err := s.keepOwn(a, m, &out, now)
@@ -262,7 +266,7 @@ func (s *shardActor) endWaiting(now time.Time) {
 
 // ownEffects is what a step did besides; nil if nothing.
 func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *effects {
-	e := &effects{narrowed: out.Narrowed, lowered: out.Lowered}
+	e := &effects{narrowed: out.Narrowed, listing: out.Listing, lowered: out.Lowered}
 	if out.Alone != nil { // first: it may say more than the others are told
 		user := cmp.Or(m.in.User, m.in.From)
 		if a.kind() == chat.ListKind {
@@ -289,7 +293,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 	if t := m.up.GetTransfer(); t != nil && !out.Again {
 		e.outcome = outcome(t, link.Code(out.Reply.Code))
 	}
-	if len(e.said) == 0 && e.outcome == nil && !e.narrowed && e.lowered == nil {
+	if e.listing == nil && len(e.said) == 0 && e.outcome == nil && !e.narrowed && e.lowered == nil {
 		return nil
 	}
 	return e
@@ -308,6 +312,7 @@ func said(a *activation, user string, p *wire.Push) *link.RoomSaid {
 // what follows must wait for; 0: none.
 func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now time.Time) (uint64, error) {
 	writes := indexed(row.Puts(nil, a.name(), out.Puts), a.key, out.Index)
+	writes = listedWrites(writes, a.key, out.Listing)
 	if t := m.up.GetTransfer(); t != nil && !out.Again {
 		writes = append(writes, row.Taken(t.GetSource(), t.GetGeneration(), t.GetSeq(), out.Reply.Code))
 	}

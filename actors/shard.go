@@ -39,6 +39,7 @@ type shardActor struct {
 	armed    time.Time // when timer fires; zero: it does not
 	deferred bool      // a late tick waits behind the inbox
 	settling bool
+	finding
 
 	failures map[core.Actor]*failures // by activation: what panicked of late
 
@@ -295,6 +296,7 @@ func (s *shardActor) everySecond(all presence.Cluster, now time.Time) {
 	s.step(all, nil, now)
 	s.releaseHeld(now)
 	s.endWaiting(now)
+	s.beatDirectory(now)
 	for e, until := range s.lostEdges {
 		if now.After(until) {
 			s.removeEdge(e)

@@ -266,6 +266,10 @@ func transferInput(t *link.Transfer) presence.Input {
 	case *link.Transfer_Erased:
 		in.What = presence.Erased{}
 	case *link.Transfer_Told:
+		if lobby, says := toldOf(w.Told).GetWhat().(*chat.Told_Joinable); says {
+			in.What = presence.Joinable{On: lobby.Joinable}
+			break
+		}
 		if t.GetKind() != "" || t.GetFromKind() != chat.TokenKind {
 			return nil
 		}

@@ -61,6 +61,10 @@ func (s *shardActor) handleUp(m *link.Up, now time.Time) {
 		s.takeTransfer(m, now)
 	case *link.Up_TransferDone:
 		s.takeOutcome(b.TransferDone, now)
+	case *link.Up_Listed:
+		s.takeListed(b.Listed, now)
+	case *link.Up_ListWanted:
+		s.listWanted(b.ListWanted, now)
 	case *link.Up_Handover:
 		s.takeHandover(m, now)
 	default:

@@ -31,9 +31,11 @@ func (s *socket) dispatch(c *wire.Command) {
 	if s.caps != nil {
 		claims.Caps = *s.caps
 	}
-	if !claims.Allows(line.Name, s.edge.cfg.ClientRooms) {
-		s.refuse(c.Id, wire.CodePermissionDenied, "the token does not allow "+line.Name, 0)
-		return
+	for _, name := range append([]string{line.Name}, request.Implied(c)...) {
+		if !claims.Allows(name, s.edge.cfg.ClientRooms) {
+			s.refuse(c.Id, wire.CodePermissionDenied, "the token does not allow "+name, 0)
+			return
+		}
 	}
 	if bad := cmp.Or(line.Check(s.caller(), c), s.confined().Check(s.caller(), c)); bad != nil {
 		s.refuse(c.Id, bad.Code, bad.Message, bad.Retry)
@@ -116,7 +118,7 @@ func (h *hub) command(s *socket, c *wire.Command) {
 		o.waiting = append(o.waiting, c)
 		return
 	}
-	if s.phase() >= closing || s.holdBack(c) {
+	if s.phase() >= closing || s.holdBack(c) || h.seek(s, c) {
 		return
 	}
 	line := request.Of(c)
@@ -172,7 +174,7 @@ func (h *hub) answering() answers {
 		"watch": h.commandWatch, "query": h.commandQuery, "typing": h.commandTyping,
 		"room.enter": h.commandEnter, "room.leave": h.commandLeave, "room.window": h.commandWindow,
 		"publish": h.commandPublish, "ack": h.commandAck, "conversations": h.commandConversations,
-		"histories": h.commandHistories,
+		"histories": h.commandHistories, "lobby.list": h.commandLobbies,
 	}
 }
 
@@ -229,7 +231,7 @@ func (h *hub) askHere(m *questions) {
 			case left == 0: // refused already
 			case bad != nil:
 				left = 0
-				s.refuseAs(c.Id, bad)
+				s.turnAway(c, bad)
 			default:
 				h.hasDone(s, up.GetAct())
 				if left--; left == 0 {

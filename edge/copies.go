@@ -27,6 +27,7 @@ func copyPresenceOf(to *wire.Presence, from *link.View) {
 	to.Text = from.GetText()
 	to.Emoji = from.GetEmoji()
 	to.Activity = from.GetActivity()
+	to.Joinable = from.GetJoinable()
 }
 
 func copyDetailsOf(to *presence.Details, from *link.View) {
@@ -51,4 +52,5 @@ func copySumOf(to *link.View, from *link.View) {
 	to.Devices = from.GetDevices()
 	to.LastSeen = from.GetLastSeen()
 	to.Bucket = from.GetBucket()
+	to.Joinable = from.GetJoinable()
 }

@@ -133,6 +133,7 @@ type Edge struct {
 	unproven   atomic.Int64
 	foreign    foreign
 	count      counters
+	lists      lobbyLists
 
 	links    links
 	calls    atomic.Uint64

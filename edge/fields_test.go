@@ -99,6 +99,7 @@ func (tr *trip) follow(doc map[string]any, session bool, way string) {
 func TestFieldsOfViewsArrive(t *testing.T) {
 	onTrip(t, func(t *testing.T, tr *trip) {
 		tr.post("/v1/users/ann/claims", filled(t, &wire.Claim{}, time.Hour))
+		tr.backend(`"room.create":{"room":"game:a","members":["ann"],"settings":{"lobby":{"joinable":true}}}`)
 		tr.ann.send(&wire.Command{Method: &wire.Command_Claim{Claim: &wire.Claim{Id: "own", Text: "of the session"}}})
 		tr.listen()
 		tr.ann.raw(`{"bye":{}}`)

@@ -54,6 +54,9 @@ func (f *fullLobbies) note(now int64, act *link.Act, c *wire.Command, d *link.Do
 // answer is what the lobby has just told another one who wanted the same; nil: it has to be asked.
 func (f *fullLobbies) answer(now int64, act *link.Act, c *wire.Command) *link.Down {
 	l := f.of[presence.Key{App: act.GetApp(), User: act.GetRoom()}]
+	if c.GetRoomJoin().GetQuick() != nil {
+		return nil // the lobby has to know that it goes elsewhere
+	}
 	if l.until <= now || c.GetRoomJoin() == nil || !proto.Equal(l.wish, wish(c.GetRoomJoin())) ||
 		slices.Contains(l.said.GetActed().GetInside(), link.Mark(act.User)) {
 		return nil

@@ -262,6 +262,8 @@ func (h *hub) takeRelayed(m any) {
 		h.followHere(m)
 	case *scattered:
 		h.askScattered(m)
+	case *workDone:
+		h.goOn(m)
 	case *checkDone:
 		h.release(m.q, m.bad)
 	case *listDue:

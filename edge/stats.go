@@ -19,6 +19,7 @@ type counters struct {
 	commands, refused, limited, pings, announced, panics atomic.Int64
 	deliveries, frames, merged, withheld, stale, slow    atomic.Int64
 	entries, redelivered, retried, lapsed, unknown       atomic.Int64
+	lists, pages                                         atomic.Int64
 	closes                                               closeCount
 }
 
@@ -73,6 +74,8 @@ type Stats struct {
 	Retried            int64 // publishes tried again
 	Lapsed             int64 // views marked stale or unknown
 	Unknown            int64 // messages of cores that only a newer build knows
+	LobbyLists         int64 // watched at present
+	LobbyPages         int64 // of those, pushed
 	Panics             int64
 	Closes             map[wire.CloseCode]int64
 }
@@ -89,6 +92,7 @@ func (e *Edge) Stats() Stats {
 		Pings: c.pings.Load(), Deliveries: c.deliveries.Load(), Frames: c.frames.Load(), Merged: c.merged.Load(), Withheld: c.withheld.Load(),
 		Stale: c.stale.Load(), Slow: c.slow.Load(), Announced: c.announced.Load(), Panics: c.panics.Load(),
 		Entries: c.entries.Load(), Redelivered: c.redelivered.Load(), Retried: c.retried.Load(), Lapsed: c.lapsed.Load(), Unknown: c.unknown.Load(),
+		LobbyLists: c.lists.Load(), LobbyPages: c.pages.Load(),
 		Closes: c.closes.copy(),
 	}
 }
@@ -115,6 +119,8 @@ var metrics = []metric{
 	gauge("connects_waiting", "connects that wait until those before them are answered", func(s *Stats) int64 { return s.Waiting }),
 	gauge("routed", "shards whose leader is known", func(s *Stats) int64 { return s.Routed }),
 	gauge("watches", "rows (session, watched user)", func(s *Stats) int64 { return s.Watches }),
+	gauge("lobby_lists", "lists of lobbies that sessions watch", func(s *Stats) int64 { return s.LobbyLists }),
+	counter("lobby_pages", "pages of watched lists pushed", func(s *Stats) int64 { return s.LobbyPages }),
 	counter("accepted", "WebSocket handshakes accepted", func(s *Stats) int64 { return s.Accepted }),
 	counter("rejected", "WebSocket handshakes refused", func(s *Stats) int64 { return s.Rejected }),
 	counter("connects", "connect commands answered", func(s *Stats) int64 { return s.Opened }),

@@ -51,6 +51,12 @@ func registerCore(r prometheus.Registerer, stats *actors.Stats) {
 	counter("flushes_total", "Proposals of nothing but lazy records.", &stats.Flushes)
 	counter("resume_ahead_total", "Devices that had read more of an outbox than there is: acknowledged data was lost.", &stats.ResumeAhead)
 	counter("events_lost_total", "Events that were never stored, for want of room on the disk.", &stats.EventsLost)
+	counter("listed_without_lobby_total", "Rows of the list whose lobby was not there. It must be 0.",
+		&stats.ListedWithoutLobby)
+	counter("list_pages_total", "Pages of lists of lobbies worked out; equal queries share one.", &stats.PagesMade)
+	counter("quick_refused_total", "Quick-joins that a lobby has sent on to another.", &stats.QuickRefused)
+	counter("codes_limited_total", "Codes not looked up, after too many wrong ones.", &stats.CodesLimited)
+	gauge("listed", "Lobbies in the lists that are asked for here.", &stats.Listed)
 	gauge("gated", "Steps whose effects wait for a commit.", &stats.Gated)
 	gauge("transfers", "Changes told to another shard whose outcome is not known yet.", &stats.Transfers)
 	gauge("users_resident", "Resident user actors.", &stats.Users)

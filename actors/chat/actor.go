@@ -36,6 +36,7 @@ type Input struct {
 	Waited    bool               // it is given again: see Output.Wait
 	Push      bool               // is switched on
 	Reach     *Reach             // of a pusher's user
+	Random    uint64             // nobody can guess it
 
 	From    string // who tells
 	Told    *Told
@@ -59,17 +60,18 @@ type Tell struct {
 // Output is what the caller must do: make Puts durable, all or none, with Tells, then tell those who are there of Said,
 // and the user alone of Alone and Joined, then answer. Puts are to be encoded before the next step.
 type Output struct {
-	Puts   []core.Put
-	Tells  []Tell
-	Said   []*wire.RoomMessage
-	Alone  *wire.Push        // for the sessions of Input.User, or of the list's
-	After  []Personal        // follows Said
-	Cast   *wire.Push        // for those who are there, if they keep up
-	Joined string            // a room that the list's user belongs to now
-	Pushes []*wire.PushEvent // are made durable with Puts
-	Reply  Reply
-	Due    int64 // Unix ms: give the actor Input.Due then; 0: it needs none, or has one
-	NotDue int64 // an earlier Due that does not count any more
+	Puts    []core.Put
+	Tells   []Tell
+	Said    []*wire.RoomMessage
+	Alone   *wire.Push        // for the sessions of Input.User, or of the list's
+	After   []Personal        // follows Said
+	Cast    *wire.Push        // for those who are there, if they keep up
+	Joined  string            // a room that the list's user belongs to now
+	Pushes  []*wire.PushEvent // are made durable with Puts
+	Listing *Listing          // is made durable with Puts, and then announced
+	Reply   Reply
+	Due     int64 // Unix ms: give the actor Input.Due then; 0: it needs none, or has one
+	NotDue  int64 // an earlier Due that does not count any more
 
 	Letters []Letter // are made durable with Puts
 	Index   []Naming // so is this

@@ -628,9 +628,10 @@ func (x *Entry) GetCause() string {
 type Sent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
-	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`         // Unix ms
-	Digest        uint64                 `protobuf:"varint,3,opt,name=digest,proto3" json:"digest,omitempty"` // of what was said
-	Partly        bool                   `protobuf:"varint,4,opt,name=partly,proto3" json:"partly,omitempty"` // some of the users that it names have met a limit
+	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`                                    // Unix ms
+	Digest        uint64                 `protobuf:"varint,3,opt,name=digest,proto3" json:"digest,omitempty"`                            // of what was said
+	Partly        bool                   `protobuf:"varint,4,opt,name=partly,proto3" json:"partly,omitempty"`                            // some of the users that it names have met a limit
+	TurnedAway    bool                   `protobuf:"varint,50,opt,name=turned_away,json=turnedAway,proto3" json:"turned_away,omitempty"` // it was a quick-join, which has gone on to another lobby
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -689,6 +690,13 @@ func (x *Sent) GetDigest() uint64 {
 func (x *Sent) GetPartly() bool {
 	if x != nil {
 		return x.Partly
+	}
+	return false
+}
+
+func (x *Sent) GetTurnedAway() bool {
+	if x != nil {
+		return x.TurnedAway
 	}
 	return false
 }
@@ -759,6 +767,9 @@ type Told struct {
 	//	*Told_Unread
 	//	*Told_Outbox
 	//	*Told_Holds
+	//	*Told_Code
+	//	*Told_Granted
+	//	*Told_Joinable
 	What          isTold_What `protobuf_oneof:"what"`
 	Other         string      `protobuf:"bytes,4,opt,name=other,proto3" json:"other,omitempty"`    // with member: whom the user shares the room with, if it is a room of two
 	Bodies        bool        `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"` // with erased: and all that I have said
@@ -876,6 +887,33 @@ func (x *Told) GetHolds() int64 {
 	return 0
 }
 
+func (x *Told) GetCode() bool {
+	if x != nil {
+		if x, ok := x.What.(*Told_Code); ok {
+			return x.Code
+		}
+	}
+	return false
+}
+
+func (x *Told) GetGranted() bool {
+	if x != nil {
+		if x, ok := x.What.(*Told_Granted); ok {
+			return x.Granted
+		}
+	}
+	return false
+}
+
+func (x *Told) GetJoinable() bool {
+	if x != nil {
+		if x, ok := x.What.(*Told_Joinable); ok {
+			return x.Joinable
+		}
+	}
+	return false
+}
+
 func (x *Told) GetOther() string {
 	if x != nil {
 		return x.Other
@@ -933,6 +971,18 @@ type Told_Holds struct {
 	Holds int64 `protobuf:"varint,11,opt,name=holds,proto3,oneof"` // a user: I have registered this push token then, Unix ms; 0: no more. A token: give it up
 }
 
+type Told_Code struct {
+	Code bool `protobuf:"varint,50,opt,name=code,proto3,oneof"` // a lobby, to a code: be mine, or no longer
+}
+
+type Told_Granted struct {
+	Granted bool `protobuf:"varint,51,opt,name=granted,proto3,oneof"` // a code: I am, or am another's
+}
+
+type Told_Joinable struct {
+	Joinable bool `protobuf:"varint,52,opt,name=joinable,proto3,oneof"` // a lobby, to a member: others can join you here, or no longer
+}
+
 func (*Told_Member) isTold_What() {}
 
 func (*Told_Blocks) isTold_What() {}
@@ -949,6 +999,57 @@ func (*Told_Outbox) isTold_What() {}
 
 func (*Told_Holds) isTold_What() {}
 
+func (*Told_Code) isTold_What() {}
+
+func (*Told_Granted) isTold_What() {}
+
+func (*Told_Joinable) isTold_What() {}
+
+// CodeHolder says whose a code is.
+type CodeHolder struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CodeHolder) Reset() {
+	*x = CodeHolder{}
+	mi := &file_actors_chat_chat_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CodeHolder) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CodeHolder) ProtoMessage() {}
+
+func (x *CodeHolder) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_chat_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CodeHolder.ProtoReflect.Descriptor instead.
+func (*CodeHolder) Descriptor() ([]byte, []int) {
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *CodeHolder) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
 // Keys are the reactions of one member to one message.
 type Keys struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -959,7 +1060,7 @@ type Keys struct {
 
 func (x *Keys) Reset() {
 	*x = Keys{}
-	mi := &file_actors_chat_chat_proto_msgTypes[6]
+	mi := &file_actors_chat_chat_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -971,7 +1072,7 @@ func (x *Keys) String() string {
 func (*Keys) ProtoMessage() {}
 
 func (x *Keys) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_chat_proto_msgTypes[6]
+	mi := &file_actors_chat_chat_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -984,7 +1085,7 @@ func (x *Keys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Keys.ProtoReflect.Descriptor instead.
 func (*Keys) Descriptor() ([]byte, []int) {
-	return file_actors_chat_chat_proto_rawDescGZIP(), []int{6}
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Keys) GetKeys() []string {
@@ -1005,7 +1106,7 @@ type Growing struct {
 
 func (x *Growing) Reset() {
 	*x = Growing{}
-	mi := &file_actors_chat_chat_proto_msgTypes[7]
+	mi := &file_actors_chat_chat_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1017,7 +1118,7 @@ func (x *Growing) String() string {
 func (*Growing) ProtoMessage() {}
 
 func (x *Growing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_chat_proto_msgTypes[7]
+	mi := &file_actors_chat_chat_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1030,7 +1131,7 @@ func (x *Growing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Growing.ProtoReflect.Descriptor instead.
 func (*Growing) Descriptor() ([]byte, []int) {
-	return file_actors_chat_chat_proto_rawDescGZIP(), []int{7}
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Growing) GetOffset() uint64 {
@@ -1058,7 +1159,7 @@ type Tail struct {
 
 func (x *Tail) Reset() {
 	*x = Tail{}
-	mi := &file_actors_chat_chat_proto_msgTypes[8]
+	mi := &file_actors_chat_chat_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1070,7 +1171,7 @@ func (x *Tail) String() string {
 func (*Tail) ProtoMessage() {}
 
 func (x *Tail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_chat_proto_msgTypes[8]
+	mi := &file_actors_chat_chat_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1083,7 +1184,7 @@ func (x *Tail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tail.ProtoReflect.Descriptor instead.
 func (*Tail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_chat_proto_rawDescGZIP(), []int{8}
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Tail) GetText() string {
@@ -1110,7 +1211,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_actors_chat_chat_proto_msgTypes[9]
+	mi := &file_actors_chat_chat_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1122,7 +1223,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_chat_proto_msgTypes[9]
+	mi := &file_actors_chat_chat_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1135,7 +1236,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_actors_chat_chat_proto_rawDescGZIP(), []int{9}
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Marks) GetMarks() []*Mark {
@@ -1161,7 +1262,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_actors_chat_chat_proto_msgTypes[10]
+	mi := &file_actors_chat_chat_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1173,7 +1274,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_chat_proto_msgTypes[10]
+	mi := &file_actors_chat_chat_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1186,7 +1287,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_actors_chat_chat_proto_rawDescGZIP(), []int{10}
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Mark) GetUser() string {
@@ -1256,7 +1357,7 @@ type Later struct {
 
 func (x *Later) Reset() {
 	*x = Later{}
-	mi := &file_actors_chat_chat_proto_msgTypes[11]
+	mi := &file_actors_chat_chat_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1268,7 +1369,7 @@ func (x *Later) String() string {
 func (*Later) ProtoMessage() {}
 
 func (x *Later) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_chat_proto_msgTypes[11]
+	mi := &file_actors_chat_chat_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1281,7 +1382,7 @@ func (x *Later) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Later.ProtoReflect.Descriptor instead.
 func (*Later) Descriptor() ([]byte, []int) {
-	return file_actors_chat_chat_proto_rawDescGZIP(), []int{11}
+	return file_actors_chat_chat_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Later) GetMessage() *wire.ScheduledMessage {
@@ -1375,15 +1476,17 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
 	"last_reply\x18\b \x01(\x04R\tlastReply\x12!\n" +
 	"\freply_before\x18\t \x01(\x04R\vreplyBefore\x12\x14\n" +
-	"\x05cause\x18\x14 \x01(\tR\x05cause\"^\n" +
+	"\x05cause\x18\x14 \x01(\tR\x05cause\"\x7f\n" +
 	"\x04Sent\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\x04R\x06digest\x12\x16\n" +
-	"\x06partly\x18\x04 \x01(\bR\x06partly\"Y\n" +
+	"\x06partly\x18\x04 \x01(\bR\x06partly\x12\x1f\n" +
+	"\vturned_away\x182 \x01(\bR\n" +
+	"turnedAway\"Y\n" +
 	"\x04Kept\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12;\n" +
-	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xd7\x02\n" +
+	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xa7\x03\n" +
 	"\x04Told\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -1394,10 +1497,16 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x06outbox\x18\n" +
 	" \x01(\bH\x00R\x06outbox\x12\x16\n" +
 	"\x05holds\x18\v \x01(\x03H\x00R\x05holds\x12\x14\n" +
+	"\x04code\x182 \x01(\bH\x00R\x04code\x12\x1a\n" +
+	"\agranted\x183 \x01(\bH\x00R\agranted\x12\x1c\n" +
+	"\bjoinable\x184 \x01(\bH\x00R\bjoinable\x12\x14\n" +
 	"\x05other\x18\x04 \x01(\tR\x05other\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
 	"\x05ended\x18\x06 \x01(\bR\x05endedB\x06\n" +
-	"\x04what\"\x1a\n" +
+	"\x04what\" \n" +
+	"\n" +
+	"CodeHolder\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"\x1a\n" +
 	"\x04Keys\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\tR\x04keys\"5\n" +
 	"\aGrowing\x12\x16\n" +
@@ -1433,7 +1542,7 @@ func file_actors_chat_chat_proto_rawDescGZIP() []byte {
 	return file_actors_chat_chat_proto_rawDescData
 }
 
-var file_actors_chat_chat_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_actors_chat_chat_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_actors_chat_chat_proto_goTypes = []any{
 	(*Head)(nil),                      // 0: muster.chat.Head
 	(*Member)(nil),                    // 1: muster.chat.Member
@@ -1441,29 +1550,30 @@ var file_actors_chat_chat_proto_goTypes = []any{
 	(*Sent)(nil),                      // 3: muster.chat.Sent
 	(*Kept)(nil),                      // 4: muster.chat.Kept
 	(*Told)(nil),                      // 5: muster.chat.Told
-	(*Keys)(nil),                      // 6: muster.chat.Keys
-	(*Growing)(nil),                   // 7: muster.chat.Growing
-	(*Tail)(nil),                      // 8: muster.chat.Tail
-	(*Marks)(nil),                     // 9: muster.chat.Marks
-	(*Mark)(nil),                      // 10: muster.chat.Mark
-	(*Later)(nil),                     // 11: muster.chat.Later
-	(*Round)(nil),                     // 12: muster.chat.Round
-	(*wire.RoomMessage)(nil),          // 13: muster.v1.RoomMessage
-	(*wire.ConversationSettings)(nil), // 14: muster.v1.ConversationSettings
-	(*Unread)(nil),                    // 15: muster.chat.Unread
-	(*wire.ScheduledMessage)(nil),     // 16: muster.v1.ScheduledMessage
+	(*CodeHolder)(nil),                // 6: muster.chat.CodeHolder
+	(*Keys)(nil),                      // 7: muster.chat.Keys
+	(*Growing)(nil),                   // 8: muster.chat.Growing
+	(*Tail)(nil),                      // 9: muster.chat.Tail
+	(*Marks)(nil),                     // 10: muster.chat.Marks
+	(*Mark)(nil),                      // 11: muster.chat.Mark
+	(*Later)(nil),                     // 12: muster.chat.Later
+	(*Round)(nil),                     // 13: muster.chat.Round
+	(*wire.RoomMessage)(nil),          // 14: muster.v1.RoomMessage
+	(*wire.ConversationSettings)(nil), // 15: muster.v1.ConversationSettings
+	(*Unread)(nil),                    // 16: muster.chat.Unread
+	(*wire.ScheduledMessage)(nil),     // 17: muster.v1.ScheduledMessage
 }
 var file_actors_chat_chat_proto_depIdxs = []int32{
-	7,  // 0: muster.chat.Head.growing:type_name -> muster.chat.Growing
-	12, // 1: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	12, // 2: muster.chat.Head.round:type_name -> muster.chat.Round
-	13, // 3: muster.chat.Entry.said:type_name -> muster.v1.RoomMessage
-	14, // 4: muster.chat.Kept.settings:type_name -> muster.v1.ConversationSettings
-	11, // 5: muster.chat.Told.due:type_name -> muster.chat.Later
-	11, // 6: muster.chat.Told.failed:type_name -> muster.chat.Later
-	15, // 7: muster.chat.Told.unread:type_name -> muster.chat.Unread
-	10, // 8: muster.chat.Marks.marks:type_name -> muster.chat.Mark
-	16, // 9: muster.chat.Later.message:type_name -> muster.v1.ScheduledMessage
+	8,  // 0: muster.chat.Head.growing:type_name -> muster.chat.Growing
+	13, // 1: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	13, // 2: muster.chat.Head.round:type_name -> muster.chat.Round
+	14, // 3: muster.chat.Entry.said:type_name -> muster.v1.RoomMessage
+	15, // 4: muster.chat.Kept.settings:type_name -> muster.v1.ConversationSettings
+	12, // 5: muster.chat.Told.due:type_name -> muster.chat.Later
+	12, // 6: muster.chat.Told.failed:type_name -> muster.chat.Later
+	16, // 7: muster.chat.Told.unread:type_name -> muster.chat.Unread
+	11, // 8: muster.chat.Marks.marks:type_name -> muster.chat.Mark
+	17, // 9: muster.chat.Later.message:type_name -> muster.v1.ScheduledMessage
 	10, // [10:10] is the sub-list for method output_type
 	10, // [10:10] is the sub-list for method input_type
 	10, // [10:10] is the sub-list for extension type_name
@@ -1486,6 +1596,9 @@ func file_actors_chat_chat_proto_init() {
 		(*Told_Unread)(nil),
 		(*Told_Outbox)(nil),
 		(*Told_Holds)(nil),
+		(*Told_Code)(nil),
+		(*Told_Granted)(nil),
+		(*Told_Joinable)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1493,7 +1606,7 @@ func file_actors_chat_chat_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_chat_proto_rawDesc), len(file_actors_chat_chat_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   12,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

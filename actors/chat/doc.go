@@ -49,5 +49,7 @@
 //	lobby.go, brief.go      a room with seats; one that is no conversation
 //	lobby_seats.go          how seats are taken, changed and held
 //	lobby_explain.go        what operators see of a lobby
+//	lobby_finding.go        what is held of a lobby elsewhere, for those who look for it
+//	code.go                 whose a code is
 //	rows.go, chat.proto     what is stored
 package chat

@@ -11,7 +11,7 @@ import (
 func (s *step) invited() bool {
 	inside := func(user string) bool { return s.member(user).role() != NoRole }
 	join := s.settings.Join
-	return s.expected() || join == "everyone" || join == "ask" ||
+	return s.expected() || s.found() || join == "everyone" || join == "ask" ||
 		join == "friends" && slices.ContainsFunc(s.in.Friends, inside)
 }
 

@@ -12,14 +12,16 @@ func (s *step) once() Reply {
 	switch known := s.made() && s.rows.Get(s.idRow(), sent); {
 	case known && sent.Digest != s.in.Digest:
 		return reused()
+	case sent.TurnedAway:
+		return refuse(core.Full, "the lobby has turned this join away")
 	case known:
 		return s.doneBefore(sent)
 	case s.idExpired():
 		return s.expired()
 	}
 	r := s.command()
-	if r.Code == core.OK {
-		s.keepID(&Sent{At: s.now, Digest: s.in.Digest, Partly: len(r.Refused) > 0})
+	if away := s.turnsAway(r); r.Code == core.OK || away {
+		s.keepID(&Sent{At: s.now, TurnedAway: away, Digest: s.in.Digest, Partly: len(r.Refused) > 0})
 	}
 	return r
 }

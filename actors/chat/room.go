@@ -22,6 +22,7 @@ type Room struct {
 	marksDue int64              // when what has changed of them is stored and told, Unix ms; 0: nothing has
 	marksAt  int64              // when that was done last
 	lobby    *lobby.Lobby       // nil: it is none, or not read yet
+	outside  *outside           // nil: not worked out yet
 	idle
 }
 
@@ -60,6 +61,7 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 		r.people = nil
 	}
 	s := step{Room: r, now: now.UnixMilli(), in: in, rows: rows, out: &out}
+	was := s.faced()
 	switch {
 	case in.Refused != nil:
 		s.refused(in.Refused)
@@ -72,7 +74,9 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 	default:
 		out.Reply = s.command()
 	}
+	s.keepCode()
 	s.logSeats()
+	s.tellOutside(was)
 	s.setAlarm()
 	return out
 }
@@ -84,7 +88,7 @@ func (s *step) command() Reply {
 	case *wire.Command_RoomGet:
 		return s.get()
 	case *wire.Command_RoomJoin:
-		return s.join()
+		return s.joinFound(m.RoomJoin)
 	case *wire.Command_RoomQuit:
 		return s.quit()
 	case *wire.Command_RoomAdd:

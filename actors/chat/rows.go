@@ -20,6 +20,7 @@ const (
 	OfKeys     = 'r' // reactions, by offset and number of the member
 	OfTail     = 'T' // by offset
 	OfMarks    = 'v'
+	OfNothing  = '-' // there is no such row
 	OfSent     = 'k' // by sender and client id; stands elsewhere, as it goes with its hour
 )
 

@@ -13,6 +13,8 @@ func (s *step) told() Reply {
 		return Reply{}
 	}
 	switch w := s.in.Told.What.(type) {
+	case *Told_Granted:
+		return s.takeGrant(w.Granted)
 	case *Told_Blocks:
 		return s.blocks(s.in.From, w.Blocks)
 	case *Told_Erased:

@@ -238,6 +238,8 @@ type Up struct {
 	//	*Up_TransferDone
 	//	*Up_Handover
 	//	*Up_Follow
+	//	*Up_Listed
+	//	*Up_ListWanted
 	Body          isUp_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -450,6 +452,24 @@ func (x *Up) GetFollow() *Follow {
 	return nil
 }
 
+func (x *Up) GetListed() *Listed {
+	if x != nil {
+		if x, ok := x.Body.(*Up_Listed); ok {
+			return x.Listed
+		}
+	}
+	return nil
+}
+
+func (x *Up) GetListWanted() *ListWanted {
+	if x != nil {
+		if x, ok := x.Body.(*Up_ListWanted); ok {
+			return x.ListWanted
+		}
+	}
+	return nil
+}
+
 type isUp_Body interface {
 	isUp_Body()
 }
@@ -514,6 +534,14 @@ type Up_Follow struct {
 	Follow *Follow `protobuf:"bytes,24,opt,name=follow,proto3,oneof"`
 }
 
+type Up_Listed struct {
+	Listed *Listed `protobuf:"bytes,40,opt,name=listed,proto3,oneof"` // from another shard, too
+}
+
+type Up_ListWanted struct {
+	ListWanted *ListWanted `protobuf:"bytes,41,opt,name=list_wanted,json=listWanted,proto3,oneof"`
+}
+
 func (*Up_Attach) isUp_Body() {}
 
 func (*Up_Detach) isUp_Body() {}
@@ -543,6 +571,10 @@ func (*Up_TransferDone) isUp_Body() {}
 func (*Up_Handover) isUp_Body() {}
 
 func (*Up_Follow) isUp_Body() {}
+
+func (*Up_Listed) isUp_Body() {}
+
+func (*Up_ListWanted) isUp_Body() {}
 
 // Down is one message from a shard's gateway to an edge.
 type Down struct {
@@ -4527,6 +4559,7 @@ type View struct {
 	Bucket        uint32                 `protobuf:"varint,8,opt,name=bucket,proto3" json:"bucket,omitempty"`
 	Since         int64                  `protobuf:"varint,9,opt,name=since,proto3" json:"since,omitempty"`
 	Reason        uint32                 `protobuf:"varint,10,opt,name=reason,proto3" json:"reason,omitempty"` // presence.Reason, when offline
+	Joinable      bool                   `protobuf:"varint,40,opt,name=joinable,proto3" json:"joinable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4629,6 +4662,13 @@ func (x *View) GetReason() uint32 {
 		return x.Reason
 	}
 	return 0
+}
+
+func (x *View) GetJoinable() bool {
+	if x != nil {
+		return x.Joinable
+	}
+	return false
 }
 
 // Row is the answer for one watched user.
@@ -6721,6 +6761,479 @@ func (x *Admission) GetExpelled() []string {
 	return nil
 }
 
+// ListWanted is a directory's wish to hear of a shard's listed lobbies, once a second. Listed answers it.
+type ListWanted struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	By            uint32                 `protobuf:"varint,1,opt,name=by,proto3" json:"by,omitempty"`   // the directory's shard
+	All           bool                   `protobuf:"varint,2,opt,name=all,proto3" json:"all,omitempty"` // not only what changes
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListWanted) Reset() {
+	*x = ListWanted{}
+	mi := &file_actors_link_link_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListWanted) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListWanted) ProtoMessage() {}
+
+func (x *ListWanted) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListWanted.ProtoReflect.Descriptor instead.
+func (*ListWanted) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *ListWanted) GetBy() uint32 {
+	if x != nil {
+		return x.By
+	}
+	return 0
+}
+
+func (x *ListWanted) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
+}
+
+// Listed announces lobbies to a directory.
+type Listed struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // their shard
+	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
+	Seq           uint64                 `protobuf:"varint,3,opt,name=seq,proto3" json:"seq,omitempty"`
+	Begins        bool                   `protobuf:"varint,4,opt,name=begins,proto3" json:"begins,omitempty"` // all of them follow, …
+	Ends          bool                   `protobuf:"varint,5,opt,name=ends,proto3" json:"ends,omitempty"`     // … and have
+	Lobbies       []*Listing             `protobuf:"bytes,6,rep,name=lobbies,proto3" json:"lobbies,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Listed) Reset() {
+	*x = Listed{}
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Listed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Listed) ProtoMessage() {}
+
+func (x *Listed) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Listed.ProtoReflect.Descriptor instead.
+func (*Listed) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *Listed) GetSource() uint32 {
+	if x != nil {
+		return x.Source
+	}
+	return 0
+}
+
+func (x *Listed) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Listed) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *Listed) GetBegins() bool {
+	if x != nil {
+		return x.Begins
+	}
+	return false
+}
+
+func (x *Listed) GetEnds() bool {
+	if x != nil {
+		return x.Ends
+	}
+	return false
+}
+
+func (x *Listed) GetLobbies() []*Listing {
+	if x != nil {
+		return x.Lobbies
+	}
+	return nil
+}
+
+type Listing struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	Room          string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
+	Row           []byte                 `protobuf:"bytes,3,opt,name=row,proto3" json:"row,omitempty"`       // a wire.ListedLobby; none: it is listed no more
+	Seated        []string               `protobuf:"bytes,4,rep,name=seated,proto3" json:"seated,omitempty"` // users whose seats it counts, perhaps for the first time
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Listing) Reset() {
+	*x = Listing{}
+	mi := &file_actors_link_link_proto_msgTypes[65]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Listing) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Listing) ProtoMessage() {}
+
+func (x *Listing) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[65]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Listing.ProtoReflect.Descriptor instead.
+func (*Listing) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+}
+
+func (x *Listing) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *Listing) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Listing) GetRow() []byte {
+	if x != nil {
+		return x.Row
+	}
+	return nil
+}
+
+func (x *Listing) GetSeated() []string {
+	if x != nil {
+		return x.Seated
+	}
+	return nil
+}
+
+// Find asks for lobbies.
+type Find struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // who asks
+	// Types that are valid to be assigned to What:
+	//
+	//	*Find_List
+	//	*Find_Quick
+	//	*Find_Code
+	//	*Find_Friend
+	//	*Find_Try
+	What          isFind_What `protobuf_oneof:"what"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Find) Reset() {
+	*x = Find{}
+	mi := &file_actors_link_link_proto_msgTypes[66]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Find) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Find) ProtoMessage() {}
+
+func (x *Find) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[66]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Find.ProtoReflect.Descriptor instead.
+func (*Find) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+}
+
+func (x *Find) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Find) GetWhat() isFind_What {
+	if x != nil {
+		return x.What
+	}
+	return nil
+}
+
+func (x *Find) GetList() []byte {
+	if x != nil {
+		if x, ok := x.What.(*Find_List); ok {
+			return x.List
+		}
+	}
+	return nil
+}
+
+func (x *Find) GetQuick() *Quick {
+	if x != nil {
+		if x, ok := x.What.(*Find_Quick); ok {
+			return x.Quick
+		}
+	}
+	return nil
+}
+
+func (x *Find) GetCode() string {
+	if x != nil {
+		if x, ok := x.What.(*Find_Code); ok {
+			return x.Code
+		}
+	}
+	return ""
+}
+
+func (x *Find) GetFriend() string {
+	if x != nil {
+		if x, ok := x.What.(*Find_Friend); ok {
+			return x.Friend
+		}
+	}
+	return ""
+}
+
+func (x *Find) GetTry() bool {
+	if x != nil {
+		if x, ok := x.What.(*Find_Try); ok {
+			return x.Try
+		}
+	}
+	return false
+}
+
+type isFind_What interface {
+	isFind_What()
+}
+
+type Find_List struct {
+	List []byte `protobuf:"bytes,2,opt,name=list,proto3,oneof"` // of the directory: a wire.LobbyList
+}
+
+type Find_Quick struct {
+	Quick *Quick `protobuf:"bytes,3,opt,name=quick,proto3,oneof"` // of the directory
+}
+
+type Find_Code struct {
+	Code string `protobuf:"bytes,4,opt,name=code,proto3,oneof"` // of the shard that a room with this id would have
+}
+
+type Find_Friend struct {
+	Friend string `protobuf:"bytes,5,opt,name=friend,proto3,oneof"` // of the shard of that user
+}
+
+type Find_Try struct {
+	Try bool `protobuf:"varint,6,opt,name=try,proto3,oneof"` // of the shard of user: count a wrong code; false: it was none
+}
+
+func (*Find_List) isFind_What() {}
+
+func (*Find_Quick) isFind_What() {}
+
+func (*Find_Code) isFind_What() {}
+
+func (*Find_Friend) isFind_What() {}
+
+func (*Find_Try) isFind_What() {}
+
+type Quick struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Join          []byte                 `protobuf:"bytes,1,opt,name=join,proto3" json:"join,omitempty"`       // a wire.RoomJoin without room
+	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`           // its client_id, 16 bytes
+	Refused       string                 `protobuf:"bytes,3,opt,name=refused,proto3" json:"refused,omitempty"` // the lobby that was named last has refused it
+	Backend       bool                   `protobuf:"varint,4,opt,name=backend,proto3" json:"backend,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Quick) Reset() {
+	*x = Quick{}
+	mi := &file_actors_link_link_proto_msgTypes[67]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Quick) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Quick) ProtoMessage() {}
+
+func (x *Quick) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[67]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Quick.ProtoReflect.Descriptor instead.
+func (*Quick) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+}
+
+func (x *Quick) GetJoin() []byte {
+	if x != nil {
+		return x.Join
+	}
+	return nil
+}
+
+func (x *Quick) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *Quick) GetRefused() string {
+	if x != nil {
+		return x.Refused
+	}
+	return ""
+}
+
+func (x *Quick) GetBackend() bool {
+	if x != nil {
+		return x.Backend
+	}
+	return false
+}
+
+type Found struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	Page          []byte                 `protobuf:"bytes,2,opt,name=page,proto3" json:"page,omitempty"`                    // a wire.LobbyPage
+	WaitMs        uint64                 `protobuf:"varint,3,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"` // with a refusal: the same may succeed then
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Found) Reset() {
+	*x = Found{}
+	mi := &file_actors_link_link_proto_msgTypes[68]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Found) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Found) ProtoMessage() {}
+
+func (x *Found) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[68]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Found.ProtoReflect.Descriptor instead.
+func (*Found) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+}
+
+func (x *Found) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Found) GetPage() []byte {
+	if x != nil {
+		return x.Page
+	}
+	return nil
+}
+
+func (x *Found) GetWaitMs() uint64 {
+	if x != nil {
+		return x.WaitMs
+	}
+	return 0
+}
+
 // Ask is a read of the HTTP API.
 type Ask struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -6744,6 +7257,7 @@ type Ask struct {
 	//	*Ask_Vapid
 	//	*Ask_Erased
 	//	*Ask_Lobby
+	//	*Ask_Find
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6751,7 +7265,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6763,7 +7277,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6776,7 +7290,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -6942,6 +7456,15 @@ func (x *Ask) GetLobby() string {
 	return ""
 }
 
+func (x *Ask) GetFind() *Find {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Find); ok {
+			return x.Find
+		}
+	}
+	return nil
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -7006,6 +7529,10 @@ type Ask_Lobby struct {
 	Lobby string `protobuf:"bytes,31,opt,name=lobby,proto3,oneof"` // how it stands and why, as JSON
 }
 
+type Ask_Find struct {
+	Find *Find `protobuf:"bytes,40,opt,name=find,proto3,oneof"`
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -7036,6 +7563,8 @@ func (*Ask_Erased) isAsk_What() {}
 
 func (*Ask_Lobby) isAsk_What() {}
 
+func (*Ask_Find) isAsk_What() {}
+
 // Erased has the lobbies of a shard forget a user, whose own shard does not know of them.
 type Erased struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7047,7 +7576,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7059,7 +7588,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7072,7 +7601,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Erased) GetUser() string {
@@ -7099,7 +7628,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7111,7 +7640,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7124,7 +7653,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -7144,7 +7673,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7156,7 +7685,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7169,7 +7698,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -7198,7 +7727,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7210,7 +7739,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7223,7 +7752,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -7259,7 +7788,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7271,7 +7800,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7284,7 +7813,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Consent) GetBy() string {
@@ -7319,7 +7848,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7331,7 +7860,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7344,7 +7873,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Naming) GetUser() string {
@@ -7373,7 +7902,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7385,7 +7914,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7398,7 +7927,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -7433,7 +7962,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7445,7 +7974,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7458,7 +7987,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -7493,7 +8022,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7505,7 +8034,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7518,7 +8047,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -7553,7 +8082,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7565,7 +8094,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7578,7 +8107,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -7613,7 +8142,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7625,7 +8154,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7638,7 +8167,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -7715,7 +8244,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7727,7 +8256,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7740,7 +8269,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -7774,7 +8303,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7786,7 +8315,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7799,7 +8328,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Explain) GetUser() string {
@@ -7836,13 +8365,14 @@ type Answer struct {
 	Friends       []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
 	Viewers       *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
 	Vapid         *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
+	Found         *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7854,7 +8384,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7867,7 +8397,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -7996,11 +8526,18 @@ func (x *Answer) GetVapid() *VapidKey {
 	return nil
 }
 
+func (x *Answer) GetFound() *Found {
+	if x != nil {
+		return x.Found
+	}
+	return nil
+}
+
 var File_actors_link_link_proto protoreflect.FileDescriptor
 
 const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/link/link.proto\x12\vmuster.link\"\xd5\x06\n" +
+	"\x16actors/link/link.proto\x12\vmuster.link\"\xc0\a\n" +
 	"\x02Up\x12\x12\n" +
 	"\x04edge\x18\x01 \x01(\tR\x04edge\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x14\n" +
@@ -8022,7 +8559,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\btransfer\x18\x15 \x01(\v2\x15.muster.link.TransferH\x00R\btransfer\x12@\n" +
 	"\rtransfer_done\x18\x16 \x01(\v2\x19.muster.link.TransferDoneH\x00R\ftransferDone\x123\n" +
 	"\bhandover\x18\x17 \x01(\v2\x15.muster.link.HandoverH\x00R\bhandover\x12-\n" +
-	"\x06follow\x18\x18 \x01(\v2\x13.muster.link.FollowH\x00R\x06followB\x06\n" +
+	"\x06follow\x18\x18 \x01(\v2\x13.muster.link.FollowH\x00R\x06follow\x12-\n" +
+	"\x06listed\x18( \x01(\v2\x13.muster.link.ListedH\x00R\x06listed\x12:\n" +
+	"\vlist_wanted\x18) \x01(\v2\x17.muster.link.ListWantedH\x00R\n" +
+	"listWantedB\x06\n" +
 	"\x04body\"\xfa\a\n" +
 	"\x04Down\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
@@ -8366,7 +8906,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\flinearizable\x18\x06 \x01(\bR\flinearizable\"4\n" +
 	"\x06Device\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\rR\x05class\x12\x14\n" +
-	"\x05state\x18\x02 \x01(\rR\x05state\"\x88\x02\n" +
+	"\x05state\x18\x02 \x01(\rR\x05state\"\xa4\x02\n" +
 	"\x04View\x12\x12\n" +
 	"\x04mask\x18\x01 \x01(\rR\x04mask\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\rR\x05state\x12\x12\n" +
@@ -8378,7 +8918,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06bucket\x18\b \x01(\rR\x06bucket\x12\x14\n" +
 	"\x05since\x18\t \x01(\x03R\x05since\x12\x16\n" +
 	"\x06reason\x18\n" +
-	" \x01(\rR\x06reason\"\x88\x01\n" +
+	" \x01(\rR\x06reason\x12\x1a\n" +
+	"\bjoinable\x18( \x01(\bR\bjoinable\"\x88\x01\n" +
 	"\x03Row\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04mask\x18\x02 \x01(\rR\x04mask\x12\x18\n" +
@@ -8560,7 +9101,40 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x1a\n" +
 	"\badmitted\x18\x03 \x03(\tR\badmitted\x12\x1a\n" +
-	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"\xc7\x05\n" +
+	"\bexpelled\x18\x04 \x03(\tR\bexpelled\".\n" +
+	"\n" +
+	"ListWanted\x12\x0e\n" +
+	"\x02by\x18\x01 \x01(\rR\x02by\x12\x10\n" +
+	"\x03all\x18\x02 \x01(\bR\x03all\"\xa2\x01\n" +
+	"\x06Listed\x12\x16\n" +
+	"\x06source\x18\x01 \x01(\rR\x06source\x12\x12\n" +
+	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x10\n" +
+	"\x03seq\x18\x03 \x01(\x04R\x03seq\x12\x16\n" +
+	"\x06begins\x18\x04 \x01(\bR\x06begins\x12\x12\n" +
+	"\x04ends\x18\x05 \x01(\bR\x04ends\x12.\n" +
+	"\alobbies\x18\x06 \x03(\v2\x14.muster.link.ListingR\alobbies\"Y\n" +
+	"\aListing\x12\x10\n" +
+	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
+	"\x04room\x18\x02 \x01(\tR\x04room\x12\x10\n" +
+	"\x03row\x18\x03 \x01(\fR\x03row\x12\x16\n" +
+	"\x06seated\x18\x04 \x03(\tR\x06seated\"\xa8\x01\n" +
+	"\x04Find\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
+	"\x04list\x18\x02 \x01(\fH\x00R\x04list\x12*\n" +
+	"\x05quick\x18\x03 \x01(\v2\x12.muster.link.QuickH\x00R\x05quick\x12\x14\n" +
+	"\x04code\x18\x04 \x01(\tH\x00R\x04code\x12\x18\n" +
+	"\x06friend\x18\x05 \x01(\tH\x00R\x06friend\x12\x12\n" +
+	"\x03try\x18\x06 \x01(\bH\x00R\x03tryB\x06\n" +
+	"\x04what\"_\n" +
+	"\x05Quick\x12\x12\n" +
+	"\x04join\x18\x01 \x01(\fR\x04join\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\fR\x02id\x12\x18\n" +
+	"\arefused\x18\x03 \x01(\tR\arefused\x12\x18\n" +
+	"\abackend\x18\x04 \x01(\bR\abackend\"H\n" +
+	"\x05Found\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04page\x18\x02 \x01(\fR\x04page\x12\x17\n" +
+	"\await_ms\x18\x03 \x01(\x04R\x06waitMs\"\xf0\x05\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -8580,7 +9154,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aviewers\x18\x15 \x01(\tH\x00R\aviewers\x12*\n" +
 	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x12-\n" +
 	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12\x16\n" +
-	"\x05lobby\x18\x1f \x01(\tH\x00R\x05lobbyB\x06\n" +
+	"\x05lobby\x18\x1f \x01(\tH\x00R\x05lobby\x12'\n" +
+	"\x04find\x18( \x01(\v2\x11.muster.link.FindH\x00R\x04findB\x06\n" +
 	"\x04what\"8\n" +
 	"\x06Erased\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1a\n" +
@@ -8636,7 +9211,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x8d\x05\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xb7\x05\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -8658,7 +9233,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\tunwilling\x18\x0f \x03(\tR\tunwilling\x12\x18\n" +
 	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
-	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x1a9\n" +
+	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12(\n" +
+	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xf7\x02\n" +
@@ -8722,7 +9298,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 85)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),               // 0: muster.link.Code
 	(Cause)(0),              // 1: muster.link.Cause
@@ -8789,22 +9365,28 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Follow)(nil),          // 62: muster.link.Follow
 	(*Following)(nil),       // 63: muster.link.Following
 	(*Admission)(nil),       // 64: muster.link.Admission
-	(*Ask)(nil),             // 65: muster.link.Ask
-	(*Erased)(nil),          // 66: muster.link.Erased
-	(*Vapid)(nil),           // 67: muster.link.Vapid
-	(*VapidKey)(nil),        // 68: muster.link.VapidKey
-	(*Viewers)(nil),         // 69: muster.link.Viewers
-	(*Consent)(nil),         // 70: muster.link.Consent
-	(*Naming)(nil),          // 71: muster.link.Naming
-	(*Sights)(nil),          // 72: muster.link.Sights
-	(*ContactsPage)(nil),    // 73: muster.link.ContactsPage
-	(*EventsPage)(nil),      // 74: muster.link.EventsPage
-	(*LettersPage)(nil),     // 75: muster.link.LettersPage
-	(*Event)(nil),           // 76: muster.link.Event
-	(*OnlinePage)(nil),      // 77: muster.link.OnlinePage
-	(*Explain)(nil),         // 78: muster.link.Explain
-	(*Answer)(nil),          // 79: muster.link.Answer
-	nil,                     // 80: muster.link.Answer.CountsEntry
+	(*ListWanted)(nil),      // 65: muster.link.ListWanted
+	(*Listed)(nil),          // 66: muster.link.Listed
+	(*Listing)(nil),         // 67: muster.link.Listing
+	(*Find)(nil),            // 68: muster.link.Find
+	(*Quick)(nil),           // 69: muster.link.Quick
+	(*Found)(nil),           // 70: muster.link.Found
+	(*Ask)(nil),             // 71: muster.link.Ask
+	(*Erased)(nil),          // 72: muster.link.Erased
+	(*Vapid)(nil),           // 73: muster.link.Vapid
+	(*VapidKey)(nil),        // 74: muster.link.VapidKey
+	(*Viewers)(nil),         // 75: muster.link.Viewers
+	(*Consent)(nil),         // 76: muster.link.Consent
+	(*Naming)(nil),          // 77: muster.link.Naming
+	(*Sights)(nil),          // 78: muster.link.Sights
+	(*ContactsPage)(nil),    // 79: muster.link.ContactsPage
+	(*EventsPage)(nil),      // 80: muster.link.EventsPage
+	(*LettersPage)(nil),     // 81: muster.link.LettersPage
+	(*Event)(nil),           // 82: muster.link.Event
+	(*OnlinePage)(nil),      // 83: muster.link.OnlinePage
+	(*Explain)(nil),         // 84: muster.link.Explain
+	(*Answer)(nil),          // 85: muster.link.Answer
+	nil,                     // 86: muster.link.Answer.CountsEntry
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	5,   // 0: muster.link.Up.attach:type_name -> muster.link.Attach
@@ -8816,112 +9398,118 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	39,  // 6: muster.link.Up.query:type_name -> muster.link.Query
 	51,  // 7: muster.link.Up.announce:type_name -> muster.link.Announce
 	55,  // 8: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	65,  // 9: muster.link.Up.ask:type_name -> muster.link.Ask
+	71,  // 9: muster.link.Up.ask:type_name -> muster.link.Ask
 	21,  // 10: muster.link.Up.ack:type_name -> muster.link.OutboxAck
 	25,  // 11: muster.link.Up.transfer:type_name -> muster.link.Transfer
 	26,  // 12: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
 	27,  // 13: muster.link.Up.handover:type_name -> muster.link.Handover
 	62,  // 14: muster.link.Up.follow:type_name -> muster.link.Follow
-	7,   // 15: muster.link.Down.attached:type_name -> muster.link.Attached
-	12,  // 16: muster.link.Down.acted:type_name -> muster.link.Acted
-	43,  // 17: muster.link.Down.views:type_name -> muster.link.Views
-	44,  // 18: muster.link.Down.change:type_name -> muster.link.Change
-	45,  // 19: muster.link.Down.remask:type_name -> muster.link.Remask
-	46,  // 20: muster.link.Down.self:type_name -> muster.link.SelfView
-	49,  // 21: muster.link.Down.typing:type_name -> muster.link.TypingOut
-	50,  // 22: muster.link.Down.close:type_name -> muster.link.CloseConn
-	54,  // 23: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
-	59,  // 24: muster.link.Down.room:type_name -> muster.link.RoomReply
-	60,  // 25: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	79,  // 26: muster.link.Down.answer:type_name -> muster.link.Answer
-	22,  // 27: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
-	16,  // 28: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
-	47,  // 29: muster.link.Down.resight:type_name -> muster.link.Resight
-	61,  // 30: muster.link.Down.said:type_name -> muster.link.RoomSaid
-	63,  // 31: muster.link.Down.following:type_name -> muster.link.Following
-	64,  // 32: muster.link.Down.admission:type_name -> muster.link.Admission
-	31,  // 33: muster.link.Attach.claims:type_name -> muster.link.Claim
-	6,   // 34: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
-	0,   // 35: muster.link.Attached.code:type_name -> muster.link.Code
-	46,  // 36: muster.link.Attached.self:type_name -> muster.link.SelfView
-	22,  // 37: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
-	1,   // 38: muster.link.Detach.cause:type_name -> muster.link.Cause
-	10,  // 39: muster.link.Report.rows:type_name -> muster.link.Active
-	31,  // 40: muster.link.Act.claim:type_name -> muster.link.Claim
-	34,  // 41: muster.link.Act.audience:type_name -> muster.link.Audience
-	35,  // 42: muster.link.Act.relations:type_name -> muster.link.Relations
-	36,  // 43: muster.link.Act.kick:type_name -> muster.link.Kick
-	37,  // 44: muster.link.Act.revoke:type_name -> muster.link.Revoke
-	13,  // 45: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	17,  // 46: muster.link.Act.publish:type_name -> muster.link.Publish
-	19,  // 47: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	20,  // 48: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	14,  // 49: muster.link.Act.import:type_name -> muster.link.Import
-	69,  // 50: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	0,   // 51: muster.link.Acted.code:type_name -> muster.link.Code
-	18,  // 52: muster.link.Acted.published:type_name -> muster.link.Published
-	15,  // 53: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	15,  // 54: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	15,  // 55: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	24,  // 56: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	23,  // 57: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	19,  // 58: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	17,  // 59: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 60: muster.link.TransferDone.code:type_name -> muster.link.Code
-	28,  // 61: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	30,  // 62: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	29,  // 63: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	5,   // 64: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 65: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	55,  // 66: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	32,  // 67: muster.link.Audience.rules:type_name -> muster.link.Rule
-	33,  // 68: muster.link.Audience.grants:type_name -> muster.link.Grant
-	40,  // 69: muster.link.View.devices:type_name -> muster.link.Device
-	41,  // 70: muster.link.Row.view:type_name -> muster.link.View
-	42,  // 71: muster.link.Views.rows:type_name -> muster.link.Row
-	41,  // 72: muster.link.Change.views:type_name -> muster.link.View
-	41,  // 73: muster.link.Remask.views:type_name -> muster.link.View
-	41,  // 74: muster.link.SelfView.view:type_name -> muster.link.View
-	31,  // 75: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	34,  // 76: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	5,   // 77: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	52,  // 78: muster.link.Announce.watched:type_name -> muster.link.Watched
-	53,  // 79: muster.link.Announce.seen:type_name -> muster.link.Seen
-	55,  // 80: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	62,  // 81: muster.link.Announce.follows:type_name -> muster.link.Follow
-	57,  // 82: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 83: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	58,  // 84: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	56,  // 85: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	58,  // 86: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 87: muster.link.RoomReply.code:type_name -> muster.link.Code
-	58,  // 88: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	58,  // 89: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	58,  // 90: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	58,  // 91: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	0,   // 92: muster.link.Following.code:type_name -> muster.link.Code
-	77,  // 93: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	78,  // 94: muster.link.Ask.explain:type_name -> muster.link.Explain
-	73,  // 95: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	74,  // 96: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	75,  // 97: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	72,  // 98: muster.link.Ask.sights:type_name -> muster.link.Sights
-	71,  // 99: muster.link.Ask.naming:type_name -> muster.link.Naming
-	70,  // 100: muster.link.Ask.consent:type_name -> muster.link.Consent
-	67,  // 101: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	66,  // 102: muster.link.Ask.erased:type_name -> muster.link.Erased
-	0,   // 103: muster.link.Answer.code:type_name -> muster.link.Code
-	42,  // 104: muster.link.Answer.rows:type_name -> muster.link.Row
-	80,  // 105: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	15,  // 106: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	76,  // 107: muster.link.Answer.events:type_name -> muster.link.Event
-	69,  // 108: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	68,  // 109: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	110, // [110:110] is the sub-list for method output_type
-	110, // [110:110] is the sub-list for method input_type
-	110, // [110:110] is the sub-list for extension type_name
-	110, // [110:110] is the sub-list for extension extendee
-	0,   // [0:110] is the sub-list for field type_name
+	66,  // 15: muster.link.Up.listed:type_name -> muster.link.Listed
+	65,  // 16: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
+	7,   // 17: muster.link.Down.attached:type_name -> muster.link.Attached
+	12,  // 18: muster.link.Down.acted:type_name -> muster.link.Acted
+	43,  // 19: muster.link.Down.views:type_name -> muster.link.Views
+	44,  // 20: muster.link.Down.change:type_name -> muster.link.Change
+	45,  // 21: muster.link.Down.remask:type_name -> muster.link.Remask
+	46,  // 22: muster.link.Down.self:type_name -> muster.link.SelfView
+	49,  // 23: muster.link.Down.typing:type_name -> muster.link.TypingOut
+	50,  // 24: muster.link.Down.close:type_name -> muster.link.CloseConn
+	54,  // 25: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
+	59,  // 26: muster.link.Down.room:type_name -> muster.link.RoomReply
+	60,  // 27: muster.link.Down.room_change:type_name -> muster.link.RoomChange
+	85,  // 28: muster.link.Down.answer:type_name -> muster.link.Answer
+	22,  // 29: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
+	16,  // 30: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
+	47,  // 31: muster.link.Down.resight:type_name -> muster.link.Resight
+	61,  // 32: muster.link.Down.said:type_name -> muster.link.RoomSaid
+	63,  // 33: muster.link.Down.following:type_name -> muster.link.Following
+	64,  // 34: muster.link.Down.admission:type_name -> muster.link.Admission
+	31,  // 35: muster.link.Attach.claims:type_name -> muster.link.Claim
+	6,   // 36: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
+	0,   // 37: muster.link.Attached.code:type_name -> muster.link.Code
+	46,  // 38: muster.link.Attached.self:type_name -> muster.link.SelfView
+	22,  // 39: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	1,   // 40: muster.link.Detach.cause:type_name -> muster.link.Cause
+	10,  // 41: muster.link.Report.rows:type_name -> muster.link.Active
+	31,  // 42: muster.link.Act.claim:type_name -> muster.link.Claim
+	34,  // 43: muster.link.Act.audience:type_name -> muster.link.Audience
+	35,  // 44: muster.link.Act.relations:type_name -> muster.link.Relations
+	36,  // 45: muster.link.Act.kick:type_name -> muster.link.Kick
+	37,  // 46: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	13,  // 47: muster.link.Act.contact:type_name -> muster.link.ContactAct
+	17,  // 48: muster.link.Act.publish:type_name -> muster.link.Publish
+	19,  // 49: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	20,  // 50: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	14,  // 51: muster.link.Act.import:type_name -> muster.link.Import
+	75,  // 52: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	0,   // 53: muster.link.Acted.code:type_name -> muster.link.Code
+	18,  // 54: muster.link.Acted.published:type_name -> muster.link.Published
+	15,  // 55: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	15,  // 56: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	15,  // 57: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	24,  // 58: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	23,  // 59: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	19,  // 60: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	17,  // 61: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 62: muster.link.TransferDone.code:type_name -> muster.link.Code
+	28,  // 63: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	30,  // 64: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	29,  // 65: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	5,   // 66: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 67: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	55,  // 68: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	32,  // 69: muster.link.Audience.rules:type_name -> muster.link.Rule
+	33,  // 70: muster.link.Audience.grants:type_name -> muster.link.Grant
+	40,  // 71: muster.link.View.devices:type_name -> muster.link.Device
+	41,  // 72: muster.link.Row.view:type_name -> muster.link.View
+	42,  // 73: muster.link.Views.rows:type_name -> muster.link.Row
+	41,  // 74: muster.link.Change.views:type_name -> muster.link.View
+	41,  // 75: muster.link.Remask.views:type_name -> muster.link.View
+	41,  // 76: muster.link.SelfView.view:type_name -> muster.link.View
+	31,  // 77: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	34,  // 78: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	5,   // 79: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	52,  // 80: muster.link.Announce.watched:type_name -> muster.link.Watched
+	53,  // 81: muster.link.Announce.seen:type_name -> muster.link.Seen
+	55,  // 82: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	62,  // 83: muster.link.Announce.follows:type_name -> muster.link.Follow
+	57,  // 84: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 85: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	58,  // 86: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	56,  // 87: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	58,  // 88: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 89: muster.link.RoomReply.code:type_name -> muster.link.Code
+	58,  // 90: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	58,  // 91: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	58,  // 92: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	58,  // 93: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	0,   // 94: muster.link.Following.code:type_name -> muster.link.Code
+	67,  // 95: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	69,  // 96: muster.link.Find.quick:type_name -> muster.link.Quick
+	83,  // 97: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	84,  // 98: muster.link.Ask.explain:type_name -> muster.link.Explain
+	79,  // 99: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	80,  // 100: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	81,  // 101: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	78,  // 102: muster.link.Ask.sights:type_name -> muster.link.Sights
+	77,  // 103: muster.link.Ask.naming:type_name -> muster.link.Naming
+	76,  // 104: muster.link.Ask.consent:type_name -> muster.link.Consent
+	73,  // 105: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	72,  // 106: muster.link.Ask.erased:type_name -> muster.link.Erased
+	68,  // 107: muster.link.Ask.find:type_name -> muster.link.Find
+	0,   // 108: muster.link.Answer.code:type_name -> muster.link.Code
+	42,  // 109: muster.link.Answer.rows:type_name -> muster.link.Row
+	86,  // 110: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	15,  // 111: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	82,  // 112: muster.link.Answer.events:type_name -> muster.link.Event
+	75,  // 113: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	74,  // 114: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	70,  // 115: muster.link.Answer.found:type_name -> muster.link.Found
+	116, // [116:116] is the sub-list for method output_type
+	116, // [116:116] is the sub-list for method input_type
+	116, // [116:116] is the sub-list for extension type_name
+	116, // [116:116] is the sub-list for extension extendee
+	0,   // [0:116] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -8945,6 +9533,8 @@ func file_actors_link_link_proto_init() {
 		(*Up_TransferDone)(nil),
 		(*Up_Handover)(nil),
 		(*Up_Follow)(nil),
+		(*Up_Listed)(nil),
+		(*Up_ListWanted)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[1].OneofWrappers = []any{
 		(*Down_Attached)(nil),
@@ -8999,7 +9589,14 @@ func file_actors_link_link_proto_init() {
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[63].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[66].OneofWrappers = []any{
+		(*Find_List)(nil),
+		(*Find_Quick)(nil),
+		(*Find_Code)(nil),
+		(*Find_Friend)(nil),
+		(*Find_Try)(nil),
+	}
+	file_actors_link_link_proto_msgTypes[69].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -9015,6 +9612,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Vapid)(nil),
 		(*Ask_Erased)(nil),
 		(*Ask_Lobby)(nil),
+		(*Ask_Find)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -9022,7 +9620,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   79,
+			NumMessages:   85,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -10,4 +10,5 @@
 //	seats.go, types.go     seats are given and freed; teams and spectators
 //	join.go, data.go       who gets in; what members keep with their seats
 //	passes.go              invites, and the waiting line
+//	finding.go             its code, and its row in the list
 package lobby

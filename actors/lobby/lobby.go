@@ -109,7 +109,9 @@ func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
 }
 
 // status is how the lobby stands, without its seats.
-func (s *Step) status() *wire.Lobby { return &wire.Lobby{Capacity: uint32(s.capacity())} }
+func (s *Step) status() *wire.Lobby {
+	return &wire.Lobby{Code: s.shownCode(), Capacity: uint32(s.capacity())}
+}
 
 // Snapshot is the lobby with all its seats, by their numbers.
 func (s *Step) Snapshot() *wire.Lobby {

@@ -27,9 +27,11 @@ const (
 // Head is what concerns the whole lobby.
 type Head struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Status        *wire.Lobby            `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`    // as members were told, without seats
-	Numbers       uint64                 `protobuf:"varint,2,opt,name=numbers,proto3" json:"numbers,omitempty"` // of seats that were given
-	Places        uint64                 `protobuf:"varint,20,opt,name=places,proto3" json:"places,omitempty"`  // in line that were given
+	Status        *wire.Lobby            `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`                                // as members were told, without seats
+	Numbers       uint64                 `protobuf:"varint,2,opt,name=numbers,proto3" json:"numbers,omitempty"`                             // of seats that were given
+	Places        uint64                 `protobuf:"varint,20,opt,name=places,proto3" json:"places,omitempty"`                              // in line that were given
+	Code          string                 `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`                                   // that the lobby has claimed, …
+	CodeGranted   bool                   `protobuf:"varint,51,opt,name=code_granted,json=codeGranted,proto3" json:"code_granted,omitempty"` // … and got
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -83,6 +85,20 @@ func (x *Head) GetPlaces() uint64 {
 		return x.Places
 	}
 	return 0
+}
+
+func (x *Head) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *Head) GetCodeGranted() bool {
+	if x != nil {
+		return x.CodeGranted
+	}
+	return false
 }
 
 // Seat is the place of one user.
@@ -203,11 +219,13 @@ var File_actors_lobby_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_lobby_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"b\n" +
+	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x99\x01\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
 	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
-	"\x06places\x18\x14 \x01(\x04R\x06places\"A\n" +
+	"\x06places\x18\x14 \x01(\x04R\x06places\x12\x12\n" +
+	"\x04code\x182 \x01(\tR\x04code\x12!\n" +
+	"\fcode_granted\x183 \x01(\bR\vcodeGranted\"A\n" +
 	"\x04Seat\x12%\n" +
 	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
 	"\x04self\x18\x14 \x01(\tR\x04self\"H\n" +

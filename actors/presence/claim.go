@@ -87,7 +87,7 @@ func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
 	for _, old := range u.claims() { // what is stored is ordered by it
 		h.at = max(h.at, old.at+1)
 	}
-	if others := without(u.claims(), c.ID); len(others) >= u.cfg.Claims {
+	if others := without(u.claims(), c.ID); len(others)-len(u.lobbies()) >= u.cfg.Claims {
 		return Reply{Code: Limit, Message: fmt.Sprintf("at most %d claims at once", u.cfg.Claims)}
 	}
 	u.putClaim(h, out)
@@ -118,7 +118,7 @@ func (u *User) putClaim(h claim, out *Output) {
 // adoptClaims takes over the claims of an announced session that was not known.
 func (u *User) adoptClaims(now int64, a *Attach) {
 	for _, c := range a.Claims {
-		if u.checkClaim(&c) != "" || len(u.claims()) >= u.cfg.Claims ||
+		if u.checkClaim(&c) != "" || len(u.claims())-len(u.lobbies()) >= u.cfg.Claims ||
 			slices.ContainsFunc(u.claims(), func(h claim) bool { return h.ID == c.ID }) {
 			continue
 		}

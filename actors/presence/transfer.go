@@ -24,6 +24,8 @@ func (u *User) takeTransfer(now int64, in *TransferIn, out *Output) Reply {
 		r = u.await(now, in.From, what, out)
 	case Publish:
 		r = u.receivedEntry(now, in, what, out)
+	case Joinable:
+		u.setJoinable(now, in.From, what.On, out)
 	case TokenTaken:
 		u.loseToken(in.From, what.Since, out)
 	case Erased:

@@ -69,9 +69,10 @@ const (
 // View is what a user shows to those who may see the fields in a mask. Views are
 // immutable after they left the core; the zero View is offline with nothing to show.
 type View struct {
-	State  State
-	Reason Reason // with Offline
-	Bucket Bucket // only in masked views, in place of LastSeen
+	State    State
+	Reason   Reason // with Offline
+	Bucket   Bucket // only in masked views, in place of LastSeen
+	Joinable bool   // seen with FieldActivity
 	Details
 	Devices  []DeviceRow // by class, the last active first
 	LastSeen time.Time   // with Offline; exact here, Masked rounds it

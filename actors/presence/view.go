@@ -11,7 +11,7 @@ const resolution = time.Minute
 // Equal reports whether two views show the same. The reason is part of a transition,
 // not of what is shown.
 func (v *View) Equal(w *View) bool {
-	return v.State == w.State && v.Bucket == w.Bucket && v.Details == w.Details &&
+	return v.State == w.State && v.Bucket == w.Bucket && v.Details == w.Details && v.Joinable == w.Joinable &&
 		v.LastSeen.Equal(w.LastSeen) && v.Since.Equal(w.Since) && slices.Equal(v.Devices, w.Devices)
 }
 
@@ -33,7 +33,7 @@ func (v *View) Masked(m Mask, now time.Time) View {
 		w.Status = Status{}
 	}
 	if m&FieldActivity == 0 {
-		w.Activity = ""
+		w.Activity, w.Joinable = "", false
 	}
 	if m&FieldDevices == 0 {
 		w.Devices = nil
@@ -83,6 +83,7 @@ func (u *User) exact() View {
 	if c := winner(u.claims(), false, (*Claim).hasState); c.hasState() {
 		v.State = c.State
 	}
+	v.Joinable = slices.ContainsFunc(u.claims(), claim.ofLobby)
 	v.Devices = u.devices()
 	return v
 }
@@ -188,6 +189,9 @@ func (u *User) selfView(now int64) *Self {
 		s.View.Since = u.view.Since
 	}
 	for _, c := range m.claims {
+		if c.ofLobby() {
+			continue
+		}
 		if c.until != 0 {
 			c.TTL = instant(c.until).Sub(instant(now))
 		}

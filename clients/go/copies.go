@@ -27,6 +27,7 @@ func copyPresence(to *Presence, from *wire.Presence) {
 	to.Stale = from.GetStale()
 	to.Text = from.GetText()
 	to.Emoji = from.GetEmoji()
+	to.Joinable = from.GetJoinable()
 }
 
 func copyCommand(to *wire.Status, from *Status) {

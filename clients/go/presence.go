@@ -54,6 +54,7 @@ type Presence struct {
 	Text           string
 	Emoji          string
 	Activity       json.RawMessage
+	Joinable       bool     // sits in a lobby where this user may join it
 	Devices        []Device // the last active first
 	Reason         string   // why offline: explicit, timeout, kicked, node_lost, expired
 }

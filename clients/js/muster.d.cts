@@ -656,6 +656,7 @@ export interface Command {
     "lobby.reserve"?: LobbyReserve;
     "lobby.invite"?: LobbyInvite;
     "webpush.key"?: WebpushKey;
+    "lobby.list"?: LobbyList;
 }
 /** Reply is one server frame: the answer to a command, a push, or, when empty, the server's ping. */
 export interface Reply {
@@ -712,6 +713,7 @@ export interface Reply {
     "lobby.reserve"?: RoomState;
     "lobby.invite"?: Empty;
     "webpush.key"?: WebpushKeyReply;
+    "lobby.list"?: LobbyPage;
 }
 export type Empty = Record<string, never>;
 /** Error codes and names are append-only; docs/errors.md lists them. */
@@ -729,6 +731,8 @@ export interface Error {
     users?: string[];
     /** Of CONFLICT: what there is now, as the command would have answered. Of FULL: {"waiting":n}, how many wait in line. */
     data?: unknown;
+    /** Of a room.join with others: up to 3 other lobbies. */
+    lobbies?: ListedLobby[];
 }
 /** Connect is the first command of a socket and declares all that the session wants. */
 export interface Connect {
@@ -1132,6 +1136,12 @@ export interface LobbySettings {
     launch_ms?: number;
     /** How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000. */
     lease_ms?: number;
+    /** It is in the list of its kind, with the public part of its document, and anybody may join it. */
+    listed?: boolean;
+    /** It has a code, by which anybody may join it. */
+    code?: boolean;
+    /** While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100. */
+    joinable?: boolean;
 }
 /** SeatType is a team, or a part that some play. */
 export interface SeatType {
@@ -1223,6 +1233,8 @@ export interface Lobby {
     data?: unknown;
     /** How many more players may join the game. */
     backfill?: number;
+    /** 6 letters and digits, if its settings want a code. */
+    code?: string;
 }
 /** Seat is a place in a lobby. */
 export interface Seat {
@@ -1247,7 +1259,7 @@ export interface Seat {
 }
 /** RoomJoin makes this user a member, if the room's settings let it. */
 export interface RoomJoin {
-    room: string;
+    room?: string;
     /** If given, as for send: it is done once, however late a copy of it comes. */
     client_id?: string;
     /** In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type. */
@@ -1258,6 +1270,104 @@ export interface RoomJoin {
     wait?: boolean;
     /** In a lobby: what this user keeps with its seat. */
     data?: MemberData;
+    /** Instead of room: the code of a lobby, as somebody has typed it. */
+    code?: string;
+    /** Instead of room: a user whose presence says joinable. */
+    friend?: string;
+    /** Instead of room: any listed lobby that suits. It needs client_id, which may be 9 minutes old. */
+    quick?: QuickJoin;
+    /** If the lobby is full, locked or gone, the error names others from this list. */
+    others?: LobbyList;
+}
+/** QuickJoin takes a seat in the first listed lobby that is open, passes the filters and has one of the type and build of the join. Without such a lobby, and without create: UNKNOWN_TARGET. */
+export interface QuickJoin {
+    /** Of the lobbies. */
+    kind: string;
+    /** As for lobby.list. */
+    filters?: LobbyFilter[];
+    /** As for lobby.list. */
+    sort?: string[];
+    /** The lobby to make if there is none. It is listed, and has to pass the filters. */
+    create?: NewLobby;
+}
+/** NewLobby is a lobby that a quick-join makes. */
+export interface NewLobby {
+    /** As for room.create. */
+    settings?: RoomSettings;
+    /** As for room.create. */
+    document?: RoomDocument;
+}
+/** LobbyList lists the listed lobbies of a kind that can be joined now. NOT_READY: the list is not whole yet. */
+export interface LobbyList {
+    /** Of the lobbies. Needed, but with end. */
+    kind?: string;
+    /** All of them have to hold; at most 10. */
+    filters?: LobbyFilter[];
+    /** At most 3 keys, as of filters; with - before one the greatest is first. Of equals the oldest is first. */
+    sort?: string[];
+    /** At most 200; if absent 50. */
+    limit?: number;
+    /** The next of the page before. */
+    after?: string;
+    /** Those without a free seat for a player, too. */
+    full?: boolean;
+    /** Those that are locked, too. */
+    locked?: boolean;
+    /** Those whose game has begun, too. */
+    running?: boolean;
+    /** A name of at most 64 bytes: push this page when it has changed, at most once a second, as long as the socket lasts. It replaces a list of that name; a session has at most 8. */
+    watch?: string;
+    /** Watch the list of that name no longer. */
+    end?: boolean;
+}
+/** LobbyFilter is a condition on lobbies. */
+export interface LobbyFilter {
+    /** room, created_at, capacity, taken, free, phase, build, free.TYPE or public.NAME, where names nest by dots. */
+    key: string;
+    /** = (if absent), !=, <, <=, >, >=, in (one of an array), prefix, or has (the lobby's array holds the value). */
+    op?: string;
+    /** A number, string or boolean, or an array of them; at most 1 KiB. */
+    value: unknown;
+}
+/** LobbyPage is a part of a list of lobbies. */
+export interface LobbyPage {
+    lobbies?: ListedLobby[];
+    /** How many pass the filters. */
+    total?: number;
+    /** There are more: the after of the next page. */
+    next?: string;
+    /** As given with lobby.list. */
+    watch?: string;
+}
+/** ListedLobby is what anybody may know of a listed lobby. */
+export interface ListedLobby {
+    room: string;
+    created_at: number;
+    /** Seats for players, … */
+    capacity: number;
+    /** … those that are taken or reserved, … */
+    taken?: number;
+    /** … and those that can be had. */
+    free?: number;
+    /** By type, spectators too. */
+    types?: FreeSeats[];
+    /** As the lobby has it. */
+    phase?: string;
+    /** Its game has begun. */
+    running?: boolean;
+    /** Or closed. */
+    locked?: boolean;
+    /** Who joins it asks to. */
+    ask?: boolean;
+    /** That a join has to name. */
+    build?: string;
+    /** That part of its document. */
+    public?: unknown;
+}
+/** FreeSeats are the seats of a type that can be had. */
+export interface FreeSeats {
+    type: string;
+    free?: number;
 }
 /** RoomQuit ends this user's membership. It also gives up a request to join, a reservation, an invite and a place in line. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member. */
 export interface RoomQuit {
@@ -1955,6 +2065,8 @@ export interface Presence {
     stale?: boolean;
     /** See stale. */
     as_of_at?: number;
+    /** The user sits in a lobby where this one may join it: see room.join. Seen by those who see activity. */
+    joinable?: boolean;
 }
 /** Self is the user's own view: what others cannot see is here too. */
 export interface Self {
@@ -2050,6 +2162,8 @@ export interface Push {
     reacted?: Reacted[];
     /** Of rooms that the session is in. */
     append?: AppendPush[];
+    /** A list of lobbies that the session watches has changed: all of it. */
+    lobbies?: LobbyPage;
 }
 }
 /** Of the event `room`: what changed in a room that was entered, or why it could not be and is no longer wanted. */

@@ -248,6 +248,8 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.LobbyInvite.AppendJSON(putKey(b, start, `"lobby.invite":`))
 	case *Command_WebpushKey:
 		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
+	case *Command_LobbyList:
+		b = v.LobbyList.AppendJSON(putKey(b, start, `"lobby.list":`))
 	}
 	return append(b, '}')
 }
@@ -508,6 +510,11 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_WebpushKey{v}
 				f.end("webpush.key", v.decodeJSON(d))
 			}
+		case "lobby.list":
+			if v := new(LobbyList); f.alone(x.Method == nil, "lobby.list") {
+				x.Method = &Command_LobbyList{v}
+				f.end("lobby.list", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -628,6 +635,8 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.LobbyInvite.AppendJSON(putKey(b, start, `"lobby.invite":`))
 	case *Reply_WebpushKey:
 		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
+	case *Reply_LobbyList:
+		b = v.LobbyList.AppendJSON(putKey(b, start, `"lobby.list":`))
 	}
 	return append(b, '}')
 }
@@ -898,6 +907,11 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 				x.Body = &Reply_WebpushKey{v}
 				f.end("webpush.key", v.decodeJSON(d))
 			}
+		case "lobby.list":
+			if v := new(LobbyPage); f.alone(x.Body == nil, "lobby.list") {
+				x.Body = &Reply_LobbyList{v}
+				f.end("lobby.list", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -936,6 +950,7 @@ func (x *Error) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"retry_after_ms":`, x.RetryAfterMs)
 	b = putStrings(b, start, `"users":`, x.Users)
 	b = putRaw(b, start, `"data":`, x.Data)
+	b = putMessages(b, start, `"lobbies":`, x.Lobbies)
 	return append(b, '}')
 }
 
@@ -957,6 +972,8 @@ func (x *Error) decodeJSON(d *jx.Decoder) error {
 			f.strings(5, "users", &x.Users)
 		case "data":
 			f.raw(6, "data", &x.Data)
+		case "lobbies":
+			messages(&f, 7, "lobbies", &x.Lobbies)
 		default:
 			f.skip()
 		}
@@ -2157,6 +2174,9 @@ func (x *LobbySettings) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"server":`, x.Server)
 	b = putOptional(b, start, `"launch_ms":`, x.LaunchMs)
 	b = putOptional(b, start, `"lease_ms":`, x.LeaseMs)
+	b = putChoice(b, start, `"listed":`, x.Listed)
+	b = putChoice(b, start, `"code":`, x.Code)
+	b = putChoice(b, start, `"joinable":`, x.Joinable)
 	return append(b, '}')
 }
 
@@ -2202,6 +2222,12 @@ func (x *LobbySettings) decodeJSON(d *jx.Decoder) error {
 			optional(&f, 17, "launch_ms", &x.LaunchMs)
 		case "lease_ms":
 			optional(&f, 18, "lease_ms", &x.LeaseMs)
+		case "listed":
+			f.choice(19, "listed", &x.Listed)
+		case "code":
+			f.choice(20, "code", &x.Code)
+		case "joinable":
+			f.choice(21, "joinable", &x.Joinable)
 		default:
 			f.skip()
 		}
@@ -2432,6 +2458,7 @@ func (x *Lobby) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"address":`, x.Address)
 	b = putRaw(b, start, `"data":`, x.Data)
 	b = putNumber(b, start, `"backfill":`, x.Backfill)
+	b = putString(b, start, `"code":`, x.Code)
 	return append(b, '}')
 }
 
@@ -2463,6 +2490,8 @@ func (x *Lobby) decodeJSON(d *jx.Decoder) error {
 			f.raw(10, "data", &x.Data)
 		case "backfill":
 			number(&f, 11, "backfill", &x.Backfill)
+		case "code":
+			f.str(12, "code", &x.Code)
 		default:
 			f.skip()
 		}
@@ -2531,6 +2560,10 @@ func (x *RoomJoin) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"build":`, x.Build)
 	b = putBool(b, start, `"wait":`, x.Wait)
 	b = putMessage(b, start, `"data":`, x.Data)
+	b = putString(b, start, `"code":`, x.Code)
+	b = putString(b, start, `"friend":`, x.Friend)
+	b = putMessage(b, start, `"quick":`, x.Quick)
+	b = putMessage(b, start, `"others":`, x.Others)
 	return append(b, '}')
 }
 
@@ -2553,6 +2586,287 @@ func (x *RoomJoin) decodeJSON(d *jx.Decoder) error {
 				x.Data = v
 				f.end("data", v.decodeJSON(d))
 			}
+		case "code":
+			f.str(6, "code", &x.Code)
+		case "friend":
+			f.str(7, "friend", &x.Friend)
+		case "quick":
+			if v := new(QuickJoin); f.once(8, "quick") {
+				x.Quick = v
+				f.end("quick", v.decodeJSON(d))
+			}
+		case "others":
+			if v := new(LobbyList); f.once(9, "others") {
+				x.Others = v
+				f.end("others", v.decodeJSON(d))
+			}
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QuickJoin) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"kind":`, x.Kind)
+	b = putMessages(b, start, `"filters":`, x.Filters)
+	b = putStrings(b, start, `"sort":`, x.Sort)
+	b = putMessage(b, start, `"create":`, x.Create)
+	return append(b, '}')
+}
+
+func (x *QuickJoin) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "kind":
+			f.str(0, "kind", &x.Kind)
+		case "filters":
+			messages(&f, 1, "filters", &x.Filters)
+		case "sort":
+			f.strings(2, "sort", &x.Sort)
+		case "create":
+			if v := new(NewLobby); f.once(3, "create") {
+				x.Create = v
+				f.end("create", v.decodeJSON(d))
+			}
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *NewLobby) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessage(b, start, `"settings":`, x.Settings)
+	b = putMessage(b, start, `"document":`, x.Document)
+	return append(b, '}')
+}
+
+func (x *NewLobby) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "settings":
+			if v := new(RoomSettings); f.once(0, "settings") {
+				x.Settings = v
+				f.end("settings", v.decodeJSON(d))
+			}
+		case "document":
+			if v := new(RoomDocument); f.once(1, "document") {
+				x.Document = v
+				f.end("document", v.decodeJSON(d))
+			}
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyList) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"kind":`, x.Kind)
+	b = putMessages(b, start, `"filters":`, x.Filters)
+	b = putStrings(b, start, `"sort":`, x.Sort)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	b = putString(b, start, `"after":`, x.After)
+	b = putBool(b, start, `"full":`, x.Full)
+	b = putBool(b, start, `"locked":`, x.Locked)
+	b = putBool(b, start, `"running":`, x.Running)
+	b = putString(b, start, `"watch":`, x.Watch)
+	b = putBool(b, start, `"end":`, x.End)
+	return append(b, '}')
+}
+
+func (x *LobbyList) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "kind":
+			f.str(0, "kind", &x.Kind)
+		case "filters":
+			messages(&f, 1, "filters", &x.Filters)
+		case "sort":
+			f.strings(2, "sort", &x.Sort)
+		case "limit":
+			number(&f, 3, "limit", &x.Limit)
+		case "after":
+			f.str(4, "after", &x.After)
+		case "full":
+			f.boolean(5, "full", &x.Full)
+		case "locked":
+			f.boolean(6, "locked", &x.Locked)
+		case "running":
+			f.boolean(7, "running", &x.Running)
+		case "watch":
+			f.str(8, "watch", &x.Watch)
+		case "end":
+			f.boolean(9, "end", &x.End)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyFilter) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"key":`, x.Key)
+	b = putString(b, start, `"op":`, x.Op)
+	b = putRaw(b, start, `"value":`, x.Value)
+	return append(b, '}')
+}
+
+func (x *LobbyFilter) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "key":
+			f.str(0, "key", &x.Key)
+		case "op":
+			f.str(1, "op", &x.Op)
+		case "value":
+			f.raw(2, "value", &x.Value)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyPage) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"lobbies":`, x.Lobbies)
+	b = putNumber(b, start, `"total":`, x.Total)
+	b = putString(b, start, `"next":`, x.Next)
+	b = putString(b, start, `"watch":`, x.Watch)
+	return append(b, '}')
+}
+
+func (x *LobbyPage) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "lobbies":
+			messages(&f, 0, "lobbies", &x.Lobbies)
+		case "total":
+			number(&f, 1, "total", &x.Total)
+		case "next":
+			f.str(2, "next", &x.Next)
+		case "watch":
+			f.str(3, "watch", &x.Watch)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ListedLobby) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"created_at":`, x.CreatedAt)
+	b = putNumber(b, start, `"capacity":`, x.Capacity)
+	b = putNumber(b, start, `"taken":`, x.Taken)
+	b = putNumber(b, start, `"free":`, x.Free)
+	b = putMessages(b, start, `"types":`, x.Types)
+	b = putString(b, start, `"phase":`, x.Phase)
+	b = putBool(b, start, `"running":`, x.Running)
+	b = putBool(b, start, `"locked":`, x.Locked)
+	b = putBool(b, start, `"ask":`, x.Ask)
+	b = putString(b, start, `"build":`, x.Build)
+	b = putRaw(b, start, `"public":`, x.Public)
+	return append(b, '}')
+}
+
+func (x *ListedLobby) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "created_at":
+			number(&f, 1, "created_at", &x.CreatedAt)
+		case "capacity":
+			number(&f, 2, "capacity", &x.Capacity)
+		case "taken":
+			number(&f, 3, "taken", &x.Taken)
+		case "free":
+			number(&f, 4, "free", &x.Free)
+		case "types":
+			messages(&f, 5, "types", &x.Types)
+		case "phase":
+			f.str(6, "phase", &x.Phase)
+		case "running":
+			f.boolean(7, "running", &x.Running)
+		case "locked":
+			f.boolean(8, "locked", &x.Locked)
+		case "ask":
+			f.boolean(9, "ask", &x.Ask)
+		case "build":
+			f.str(10, "build", &x.Build)
+		case "public":
+			f.raw(11, "public", &x.Public)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *FreeSeats) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"free":`, x.Free)
+	return append(b, '}')
+}
+
+func (x *FreeSeats) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "type":
+			f.str(0, "type", &x.Type)
+		case "free":
+			number(&f, 1, "free", &x.Free)
 		default:
 			f.skip()
 		}
@@ -4802,6 +5116,7 @@ func (x *Presence) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"reason":`, x.Reason.Name())
 	b = putBool(b, start, `"stale":`, x.Stale)
 	b = putNumber(b, start, `"as_of_at":`, x.AsOfAt)
+	b = putBool(b, start, `"joinable":`, x.Joinable)
 	return append(b, '}')
 }
 
@@ -4841,6 +5156,8 @@ func (x *Presence) decodeJSON(d *jx.Decoder) error {
 			f.boolean(11, "stale", &x.Stale)
 		case "as_of_at":
 			number(&f, 12, "as_of_at", &x.AsOfAt)
+		case "joinable":
+			f.boolean(13, "joinable", &x.Joinable)
 		default:
 			f.skip()
 		}
@@ -5108,6 +5425,7 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"ticks":`, x.Ticks)
 	b = putMessages(b, start, `"reacted":`, x.Reacted)
 	b = putMessages(b, start, `"append":`, x.Append)
+	b = putMessage(b, start, `"lobbies":`, x.Lobbies)
 	return append(b, '}')
 }
 
@@ -5167,6 +5485,11 @@ func (x *Push) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 15, "reacted", &x.Reacted)
 		case "append":
 			messages(&f, 16, "append", &x.Append)
+		case "lobbies":
+			if v := new(LobbyPage); f.once(17, "lobbies") {
+				x.Lobbies = v
+				f.end("lobbies", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}

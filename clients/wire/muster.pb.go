@@ -318,6 +318,7 @@ type Command struct {
 	//	*Command_LobbyReserve
 	//	*Command_LobbyInvite
 	//	*Command_WebpushKey
+	//	*Command_LobbyList
 	Method        isCommand_Method `protobuf_oneof:"method"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -817,6 +818,15 @@ func (x *Command) GetWebpushKey() *WebpushKey {
 	return nil
 }
 
+func (x *Command) GetLobbyList() *LobbyList {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyList); ok {
+			return x.LobbyList
+		}
+	}
+	return nil
+}
+
 type isCommand_Method interface {
 	isCommand_Method()
 }
@@ -1021,6 +1031,10 @@ type Command_WebpushKey struct {
 	WebpushKey *WebpushKey `protobuf:"bytes,48,opt,name=webpush_key,json=webpush.key,proto3,oneof"`
 }
 
+type Command_LobbyList struct {
+	LobbyList *LobbyList `protobuf:"bytes,60,opt,name=lobby_list,json=lobby.list,proto3,oneof"`
+}
+
 func (*Command_Connect) isCommand_Method() {}
 
 func (*Command_Refresh) isCommand_Method() {}
@@ -1121,6 +1135,8 @@ func (*Command_LobbyInvite) isCommand_Method() {}
 
 func (*Command_WebpushKey) isCommand_Method() {}
 
+func (*Command_LobbyList) isCommand_Method() {}
+
 // Reply is one server frame: the answer to a command, a push, or, when empty,
 // the server's ping.
 type Reply struct {
@@ -1180,6 +1196,7 @@ type Reply struct {
 	//	*Reply_LobbyReserve
 	//	*Reply_LobbyInvite
 	//	*Reply_WebpushKey
+	//	*Reply_LobbyList
 	Body          isReply_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1697,6 +1714,15 @@ func (x *Reply) GetWebpushKey() *WebpushKeyReply {
 	return nil
 }
 
+func (x *Reply) GetLobbyList() *LobbyPage {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyList); ok {
+			return x.LobbyList
+		}
+	}
+	return nil
+}
+
 type isReply_Body interface {
 	isReply_Body()
 }
@@ -1909,6 +1935,10 @@ type Reply_WebpushKey struct {
 	WebpushKey *WebpushKeyReply `protobuf:"bytes,54,opt,name=webpush_key,json=webpush.key,proto3,oneof"`
 }
 
+type Reply_LobbyList struct {
+	LobbyList *LobbyPage `protobuf:"bytes,70,opt,name=lobby_list,json=lobby.list,proto3,oneof"`
+}
+
 func (*Reply_Error) isReply_Body() {}
 
 func (*Reply_Connect) isReply_Body() {}
@@ -2013,6 +2043,8 @@ func (*Reply_LobbyInvite) isReply_Body() {}
 
 func (*Reply_WebpushKey) isReply_Body() {}
 
+func (*Reply_LobbyList) isReply_Body() {}
+
 type Empty struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2064,7 +2096,9 @@ type Error struct {
 	// Of block and room.add: the users whom this is about, and what was asked for all others is done. Absent: nothing was done.
 	Users []string `protobuf:"bytes,6,rep,name=users,proto3" json:"users,omitempty"`
 	// Of CONFLICT: what there is now, as the command would have answered. Of FULL: {"waiting":n}, how many wait in line.
-	Data          string `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
+	Data string `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
+	// Of a room.join with others: up to 3 other lobbies.
+	Lobbies       []*ListedLobby `protobuf:"bytes,50,rep,name=lobbies,proto3" json:"lobbies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2146,6 +2180,13 @@ func (x *Error) GetData() string {
 		return x.Data
 	}
 	return ""
+}
+
+func (x *Error) GetLobbies() []*ListedLobby {
+	if x != nil {
+		return x.Lobbies
+	}
+	return nil
 }
 
 // Connect is the first command of a socket and declares all that the session wants.
@@ -4672,7 +4713,14 @@ type LobbySettings struct {
 	// How long a game server has to attach: 5,000 to 300,000; if absent 30,000.
 	LaunchMs *uint64 `protobuf:"varint,41,opt,name=launch_ms,json=launchMs,proto3,oneof" json:"launch_ms,omitempty"`
 	// How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000.
-	LeaseMs       *uint64 `protobuf:"varint,42,opt,name=lease_ms,json=leaseMs,proto3,oneof" json:"lease_ms,omitempty"`
+	LeaseMs *uint64 `protobuf:"varint,42,opt,name=lease_ms,json=leaseMs,proto3,oneof" json:"lease_ms,omitempty"`
+	// It is in the list of its kind, with the public part of its document, and anybody may join it.
+	Listed *bool `protobuf:"varint,50,opt,name=listed,proto3,oneof" json:"listed,omitempty"`
+	// It has a code, by which anybody may join it.
+	Code *bool `protobuf:"varint,51,opt,name=code,proto3,oneof" json:"code,omitempty"`
+	// While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only
+	// with a capacity of up to 100.
+	Joinable      *bool `protobuf:"varint,52,opt,name=joinable,proto3,oneof" json:"joinable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4838,6 +4886,27 @@ func (x *LobbySettings) GetLeaseMs() uint64 {
 		return *x.LeaseMs
 	}
 	return 0
+}
+
+func (x *LobbySettings) GetListed() bool {
+	if x != nil && x.Listed != nil {
+		return *x.Listed
+	}
+	return false
+}
+
+func (x *LobbySettings) GetCode() bool {
+	if x != nil && x.Code != nil {
+		return *x.Code
+	}
+	return false
+}
+
+func (x *LobbySettings) GetJoinable() bool {
+	if x != nil && x.Joinable != nil {
+		return *x.Joinable
+	}
+	return false
 }
 
 // SeatType is a team, or a part that some play.
@@ -5312,7 +5381,9 @@ type Lobby struct {
 	// What else it tells the players.
 	Data string `protobuf:"bytes,38,opt,name=data,proto3" json:"data,omitempty"`
 	// How many more players may join the game.
-	Backfill      uint32 `protobuf:"varint,39,opt,name=backfill,proto3" json:"backfill,omitempty"`
+	Backfill uint32 `protobuf:"varint,39,opt,name=backfill,proto3" json:"backfill,omitempty"`
+	// 6 letters and digits, if its settings want a code.
+	Code          string `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5429,6 +5500,13 @@ func (x *Lobby) GetBackfill() uint32 {
 		return x.Backfill
 	}
 	return 0
+}
+
+func (x *Lobby) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
 }
 
 // Seat is a place in a lobby.
@@ -5563,7 +5641,15 @@ type RoomJoin struct {
 	// user's turn a seat is reserved for 15 s, and its outbox says so: then it joins again, with a new client_id.
 	Wait bool `protobuf:"varint,22,opt,name=wait,proto3" json:"wait,omitempty"`
 	// In a lobby: what this user keeps with its seat.
-	Data          *MemberData `protobuf:"bytes,23,opt,name=data,proto3" json:"data,omitempty"`
+	Data *MemberData `protobuf:"bytes,23,opt,name=data,proto3" json:"data,omitempty"`
+	// Instead of room: the code of a lobby, as somebody has typed it.
+	Code string `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`
+	// Instead of room: a user whose presence says joinable.
+	Friend string `protobuf:"bytes,51,opt,name=friend,proto3" json:"friend,omitempty"`
+	// Instead of room: any listed lobby that suits. It needs client_id, which may be 9 minutes old.
+	Quick *QuickJoin `protobuf:"bytes,52,opt,name=quick,proto3" json:"quick,omitempty"`
+	// If the lobby is full, locked or gone, the error names others from this list.
+	Others        *LobbyList `protobuf:"bytes,53,opt,name=others,proto3" json:"others,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5640,6 +5726,623 @@ func (x *RoomJoin) GetData() *MemberData {
 	return nil
 }
 
+func (x *RoomJoin) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *RoomJoin) GetFriend() string {
+	if x != nil {
+		return x.Friend
+	}
+	return ""
+}
+
+func (x *RoomJoin) GetQuick() *QuickJoin {
+	if x != nil {
+		return x.Quick
+	}
+	return nil
+}
+
+func (x *RoomJoin) GetOthers() *LobbyList {
+	if x != nil {
+		return x.Others
+	}
+	return nil
+}
+
+// QuickJoin takes a seat in the first listed lobby that is open, passes the filters and has one of the type and build
+// of the join. Without such a lobby, and without create: UNKNOWN_TARGET.
+type QuickJoin struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Of the lobbies.
+	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	// As for lobby.list.
+	Filters []*LobbyFilter `protobuf:"bytes,2,rep,name=filters,proto3" json:"filters,omitempty"`
+	// As for lobby.list.
+	Sort []string `protobuf:"bytes,3,rep,name=sort,proto3" json:"sort,omitempty"`
+	// The lobby to make if there is none. It is listed, and has to pass the filters.
+	Create        *NewLobby `protobuf:"bytes,4,opt,name=create,proto3" json:"create,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QuickJoin) Reset() {
+	*x = QuickJoin{}
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QuickJoin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QuickJoin) ProtoMessage() {}
+
+func (x *QuickJoin) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
+func (*QuickJoin) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *QuickJoin) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *QuickJoin) GetFilters() []*LobbyFilter {
+	if x != nil {
+		return x.Filters
+	}
+	return nil
+}
+
+func (x *QuickJoin) GetSort() []string {
+	if x != nil {
+		return x.Sort
+	}
+	return nil
+}
+
+func (x *QuickJoin) GetCreate() *NewLobby {
+	if x != nil {
+		return x.Create
+	}
+	return nil
+}
+
+// NewLobby is a lobby that a quick-join makes.
+type NewLobby struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As for room.create.
+	Settings *RoomSettings `protobuf:"bytes,1,opt,name=settings,proto3" json:"settings,omitempty"`
+	// As for room.create.
+	Document      *RoomDocument `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NewLobby) Reset() {
+	*x = NewLobby{}
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NewLobby) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NewLobby) ProtoMessage() {}
+
+func (x *NewLobby) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
+func (*NewLobby) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *NewLobby) GetSettings() *RoomSettings {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
+func (x *NewLobby) GetDocument() *RoomDocument {
+	if x != nil {
+		return x.Document
+	}
+	return nil
+}
+
+// LobbyList lists the listed lobbies of a kind that can be joined now. NOT_READY: the list is not whole yet.
+type LobbyList struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Of the lobbies. Needed, but with end.
+	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	// All of them have to hold; at most 10.
+	Filters []*LobbyFilter `protobuf:"bytes,2,rep,name=filters,proto3" json:"filters,omitempty"`
+	// At most 3 keys, as of filters; with - before one the greatest is first. Of equals the oldest is first.
+	Sort []string `protobuf:"bytes,3,rep,name=sort,proto3" json:"sort,omitempty"`
+	// At most 200; if absent 50.
+	Limit uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
+	// The next of the page before.
+	After string `protobuf:"bytes,5,opt,name=after,proto3" json:"after,omitempty"`
+	// Those without a free seat for a player, too.
+	Full bool `protobuf:"varint,6,opt,name=full,proto3" json:"full,omitempty"`
+	// Those that are locked, too.
+	Locked bool `protobuf:"varint,7,opt,name=locked,proto3" json:"locked,omitempty"`
+	// Those whose game has begun, too.
+	Running bool `protobuf:"varint,8,opt,name=running,proto3" json:"running,omitempty"`
+	// A name of at most 64 bytes: push this page when it has changed, at most once a second, as long as the socket lasts.
+	// It replaces a list of that name; a session has at most 8.
+	Watch string `protobuf:"bytes,9,opt,name=watch,proto3" json:"watch,omitempty"`
+	// Watch the list of that name no longer.
+	End           bool `protobuf:"varint,10,opt,name=end,proto3" json:"end,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyList) Reset() {
+	*x = LobbyList{}
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyList) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyList) ProtoMessage() {}
+
+func (x *LobbyList) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
+func (*LobbyList) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *LobbyList) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *LobbyList) GetFilters() []*LobbyFilter {
+	if x != nil {
+		return x.Filters
+	}
+	return nil
+}
+
+func (x *LobbyList) GetSort() []string {
+	if x != nil {
+		return x.Sort
+	}
+	return nil
+}
+
+func (x *LobbyList) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *LobbyList) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *LobbyList) GetFull() bool {
+	if x != nil {
+		return x.Full
+	}
+	return false
+}
+
+func (x *LobbyList) GetLocked() bool {
+	if x != nil {
+		return x.Locked
+	}
+	return false
+}
+
+func (x *LobbyList) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
+func (x *LobbyList) GetWatch() string {
+	if x != nil {
+		return x.Watch
+	}
+	return ""
+}
+
+func (x *LobbyList) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+// LobbyFilter is a condition on lobbies.
+type LobbyFilter struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// room, created_at, capacity, taken, free, phase, build, free.TYPE or public.NAME, where names nest by dots.
+	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// = (if absent), !=, <, <=, >, >=, in (one of an array), prefix, or has (the lobby's array holds the value).
+	Op string `protobuf:"bytes,2,opt,name=op,proto3" json:"op,omitempty"`
+	// A number, string or boolean, or an array of them; at most 1 KiB.
+	Value         string `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyFilter) Reset() {
+	*x = LobbyFilter{}
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyFilter) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyFilter) ProtoMessage() {}
+
+func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
+func (*LobbyFilter) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *LobbyFilter) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *LobbyFilter) GetOp() string {
+	if x != nil {
+		return x.Op
+	}
+	return ""
+}
+
+func (x *LobbyFilter) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+// LobbyPage is a part of a list of lobbies.
+type LobbyPage struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Lobbies []*ListedLobby         `protobuf:"bytes,1,rep,name=lobbies,proto3" json:"lobbies,omitempty"`
+	// How many pass the filters.
+	Total uint32 `protobuf:"varint,2,opt,name=total,proto3" json:"total,omitempty"`
+	// There are more: the after of the next page.
+	Next string `protobuf:"bytes,3,opt,name=next,proto3" json:"next,omitempty"`
+	// As given with lobby.list.
+	Watch         string `protobuf:"bytes,4,opt,name=watch,proto3" json:"watch,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyPage) Reset() {
+	*x = LobbyPage{}
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyPage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyPage) ProtoMessage() {}
+
+func (x *LobbyPage) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
+func (*LobbyPage) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *LobbyPage) GetLobbies() []*ListedLobby {
+	if x != nil {
+		return x.Lobbies
+	}
+	return nil
+}
+
+func (x *LobbyPage) GetTotal() uint32 {
+	if x != nil {
+		return x.Total
+	}
+	return 0
+}
+
+func (x *LobbyPage) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
+func (x *LobbyPage) GetWatch() string {
+	if x != nil {
+		return x.Watch
+	}
+	return ""
+}
+
+// ListedLobby is what anybody may know of a listed lobby.
+type ListedLobby struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Room      string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	CreatedAt uint64                 `protobuf:"varint,2,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
+	// Seats for players, …
+	Capacity uint32 `protobuf:"varint,3,opt,name=capacity,proto3" json:"capacity,omitempty"`
+	// … those that are taken or reserved, …
+	Taken uint32 `protobuf:"varint,4,opt,name=taken,proto3" json:"taken,omitempty"`
+	// … and those that can be had.
+	Free uint32 `protobuf:"varint,5,opt,name=free,proto3" json:"free,omitempty"`
+	// By type, spectators too.
+	Types []*FreeSeats `protobuf:"bytes,6,rep,name=types,proto3" json:"types,omitempty"`
+	// As the lobby has it.
+	Phase string `protobuf:"bytes,7,opt,name=phase,proto3" json:"phase,omitempty"`
+	// Its game has begun.
+	Running bool `protobuf:"varint,8,opt,name=running,proto3" json:"running,omitempty"`
+	// Or closed.
+	Locked bool `protobuf:"varint,9,opt,name=locked,proto3" json:"locked,omitempty"`
+	// Who joins it asks to.
+	Ask bool `protobuf:"varint,10,opt,name=ask,proto3" json:"ask,omitempty"`
+	// That a join has to name.
+	Build string `protobuf:"bytes,11,opt,name=build,proto3" json:"build,omitempty"`
+	// That part of its document.
+	Public        string `protobuf:"bytes,12,opt,name=public,proto3" json:"public,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListedLobby) Reset() {
+	*x = ListedLobby{}
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListedLobby) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListedLobby) ProtoMessage() {}
+
+func (x *ListedLobby) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
+func (*ListedLobby) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *ListedLobby) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *ListedLobby) GetCreatedAt() uint64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
+func (x *ListedLobby) GetCapacity() uint32 {
+	if x != nil {
+		return x.Capacity
+	}
+	return 0
+}
+
+func (x *ListedLobby) GetTaken() uint32 {
+	if x != nil {
+		return x.Taken
+	}
+	return 0
+}
+
+func (x *ListedLobby) GetFree() uint32 {
+	if x != nil {
+		return x.Free
+	}
+	return 0
+}
+
+func (x *ListedLobby) GetTypes() []*FreeSeats {
+	if x != nil {
+		return x.Types
+	}
+	return nil
+}
+
+func (x *ListedLobby) GetPhase() string {
+	if x != nil {
+		return x.Phase
+	}
+	return ""
+}
+
+func (x *ListedLobby) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
+func (x *ListedLobby) GetLocked() bool {
+	if x != nil {
+		return x.Locked
+	}
+	return false
+}
+
+func (x *ListedLobby) GetAsk() bool {
+	if x != nil {
+		return x.Ask
+	}
+	return false
+}
+
+func (x *ListedLobby) GetBuild() string {
+	if x != nil {
+		return x.Build
+	}
+	return ""
+}
+
+func (x *ListedLobby) GetPublic() string {
+	if x != nil {
+		return x.Public
+	}
+	return ""
+}
+
+// FreeSeats are the seats of a type that can be had.
+type FreeSeats struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Type          string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
+	Free          uint32                 `protobuf:"varint,2,opt,name=free,proto3" json:"free,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FreeSeats) Reset() {
+	*x = FreeSeats{}
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FreeSeats) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FreeSeats) ProtoMessage() {}
+
+func (x *FreeSeats) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
+func (*FreeSeats) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *FreeSeats) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *FreeSeats) GetFree() uint32 {
+	if x != nil {
+		return x.Free
+	}
+	return 0
+}
+
 // RoomQuit ends this user's membership. It also gives up a request to join, a reservation, an invite and a place in
 // line. After an owner the moderator who has belonged to the room for longest is the owner, or else such a member.
 type RoomQuit struct {
@@ -5653,7 +6356,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5665,7 +6368,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5678,7 +6381,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -5713,7 +6416,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5725,7 +6428,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5738,7 +6441,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -5789,7 +6492,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5801,7 +6504,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5814,7 +6517,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -5872,7 +6575,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5884,7 +6587,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5897,7 +6600,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -5937,7 +6640,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5949,7 +6652,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5962,7 +6665,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -6011,7 +6714,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6023,7 +6726,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6036,7 +6739,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -6097,7 +6800,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6109,7 +6812,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6122,7 +6825,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -6184,7 +6887,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6196,7 +6899,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6209,7 +6912,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -6241,7 +6944,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6253,7 +6956,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6266,7 +6969,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -6341,7 +7044,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6353,7 +7056,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6366,7 +7069,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -6408,7 +7111,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6420,7 +7123,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6433,7 +7136,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -6461,7 +7164,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6473,7 +7176,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6486,7 +7189,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -6535,7 +7238,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6547,7 +7250,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6560,7 +7263,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -6595,7 +7298,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6607,7 +7310,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6620,7 +7323,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -6688,7 +7391,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6700,7 +7403,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6713,7 +7416,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Send) GetRoom() string {
@@ -6803,7 +7506,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6815,7 +7518,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6828,7 +7531,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -6879,7 +7582,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6891,7 +7594,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6904,7 +7607,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Edit) GetRoom() string {
@@ -6963,7 +7666,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6975,7 +7678,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6988,7 +7691,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Delete) GetRoom() string {
@@ -7032,7 +7735,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7044,7 +7747,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7057,7 +7760,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *React) GetRoom() string {
@@ -7116,7 +7819,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7128,7 +7831,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7141,7 +7844,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -7178,7 +7881,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7190,7 +7893,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7203,7 +7906,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Reaction) GetKey() string {
@@ -7241,7 +7944,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7253,7 +7956,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7266,7 +7969,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -7301,7 +8004,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7313,7 +8016,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7326,7 +8029,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -7357,7 +8060,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7369,7 +8072,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7382,7 +8085,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -7427,7 +8130,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7439,7 +8142,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7452,7 +8155,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Append) GetRoom() string {
@@ -7507,7 +8210,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7519,7 +8222,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7532,7 +8235,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -7557,7 +8260,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7569,7 +8272,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7582,7 +8285,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -7634,7 +8337,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7646,7 +8349,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7659,7 +8362,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -7714,7 +8417,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7726,7 +8429,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7739,7 +8442,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -7761,7 +8464,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7773,7 +8476,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7786,7 +8489,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -7822,7 +8525,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7834,7 +8537,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7847,7 +8550,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Cast) GetRoom() string {
@@ -7903,7 +8606,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7915,7 +8618,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7928,7 +8631,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -7986,7 +8689,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7998,7 +8701,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8011,7 +8714,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *History) GetRoom() string {
@@ -8068,7 +8771,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8080,7 +8783,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8093,7 +8796,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -8120,7 +8823,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8132,7 +8835,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8145,7 +8848,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -8167,7 +8870,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8179,7 +8882,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8192,7 +8895,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -8223,7 +8926,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8235,7 +8938,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8248,7 +8951,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Read) GetRoom() string {
@@ -8285,7 +8988,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8297,7 +9000,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8310,7 +9013,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -8338,7 +9041,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8350,7 +9053,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8363,7 +9066,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -8418,7 +9121,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8430,7 +9133,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8443,7 +9146,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -8559,7 +9262,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8571,7 +9274,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8584,7 +9287,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -8625,7 +9328,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8637,7 +9340,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8650,7 +9353,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -8716,7 +9419,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8728,7 +9431,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8741,7 +9444,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -8876,7 +9579,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8888,7 +9591,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8901,7 +9604,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -9083,7 +9786,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9095,7 +9798,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9108,7 +9811,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -9143,7 +9846,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9155,7 +9858,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9168,7 +9871,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -9221,7 +9924,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9233,7 +9936,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9246,7 +9949,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Contact) GetUser() string {
@@ -9273,7 +9976,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9285,7 +9988,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9298,7 +10001,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -9321,7 +10024,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9333,7 +10036,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9346,7 +10049,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -9374,7 +10077,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9386,7 +10089,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9399,7 +10102,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -9436,7 +10139,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9448,7 +10151,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9461,7 +10164,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -9519,7 +10222,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9531,7 +10234,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9544,7 +10247,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Block) GetAdd() []string {
@@ -9586,7 +10289,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9598,7 +10301,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9611,7 +10314,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Publish) GetUser() string {
@@ -9675,7 +10378,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9687,7 +10390,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9700,7 +10403,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -9732,7 +10435,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9744,7 +10447,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9757,7 +10460,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -9792,7 +10495,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9804,7 +10507,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9817,7 +10520,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -9852,7 +10555,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9864,7 +10567,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9877,7 +10580,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -9924,7 +10627,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9936,7 +10639,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9949,7 +10652,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Device) GetProvider() string {
@@ -9982,7 +10685,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9994,7 +10697,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10007,7 +10710,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 type WebpushKeyReply struct {
@@ -10020,7 +10723,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10032,7 +10735,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10045,7 +10748,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -10075,7 +10778,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10087,7 +10790,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10100,7 +10803,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -10153,7 +10856,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10165,7 +10868,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10178,7 +10881,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -10228,7 +10931,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10240,7 +10943,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10253,7 +10956,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -10334,7 +11037,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10346,7 +11049,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10359,7 +11062,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Occupant) GetUser() string {
@@ -10401,7 +11104,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10413,7 +11116,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10426,7 +11129,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -10469,14 +11172,16 @@ type Presence struct {
 	// The node is cut off from the user's shard; as_of_at is when the view was last known true.
 	Stale bool `protobuf:"varint,12,opt,name=stale,proto3" json:"stale,omitempty"`
 	// See stale.
-	AsOfAt        uint64 `protobuf:"varint,13,opt,name=as_of_at,json=asOfAt,proto3" json:"as_of_at,omitempty"`
+	AsOfAt uint64 `protobuf:"varint,13,opt,name=as_of_at,json=asOfAt,proto3" json:"as_of_at,omitempty"`
+	// The user sits in a lobby where this one may join it: see room.join. Seen by those who see activity.
+	Joinable      bool `protobuf:"varint,50,opt,name=joinable,proto3" json:"joinable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10488,7 +11193,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10501,7 +11206,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Presence) GetUser() string {
@@ -10595,6 +11300,13 @@ func (x *Presence) GetAsOfAt() uint64 {
 	return 0
 }
 
+func (x *Presence) GetJoinable() bool {
+	if x != nil {
+		return x.Joinable
+	}
+	return false
+}
+
 // Self is the user's own view: what others cannot see is here too.
 type Self struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -10612,7 +11324,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10624,7 +11336,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10637,7 +11349,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -10687,7 +11399,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10699,7 +11411,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10712,7 +11424,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -10776,7 +11488,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10788,7 +11500,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10801,7 +11513,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -10871,7 +11583,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10883,7 +11595,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10896,7 +11608,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -10926,7 +11638,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10938,7 +11650,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10951,7 +11663,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -10990,7 +11702,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11002,7 +11714,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11015,7 +11727,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -11056,7 +11768,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11068,7 +11780,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11081,7 +11793,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -11118,14 +11830,16 @@ type Push struct {
 	// This user has reacted, on whichever device.
 	Reacted []*Reacted `protobuf:"bytes,17,rep,name=reacted,proto3" json:"reacted,omitempty"`
 	// Of rooms that the session is in.
-	Append        []*AppendPush `protobuf:"bytes,18,rep,name=append,proto3" json:"append,omitempty"`
+	Append []*AppendPush `protobuf:"bytes,18,rep,name=append,proto3" json:"append,omitempty"`
+	// A list of lobbies that the session watches has changed: all of it.
+	Lobbies       *LobbyPage `protobuf:"bytes,50,opt,name=lobbies,proto3" json:"lobbies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11137,7 +11851,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11150,7 +11864,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -11272,6 +11986,13 @@ func (x *Push) GetAppend() []*AppendPush {
 	return nil
 }
 
+func (x *Push) GetLobbies() *LobbyPage {
+	if x != nil {
+		return x.Lobbies
+	}
+	return nil
+}
+
 var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 	{
 		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
@@ -11307,7 +12028,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xf1\x13\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xa9\x14\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12.\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectH\x00R\aconnect\x12.\n" +
@@ -11367,8 +12088,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"lobby.seat\x12?\n" +
 	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveH\x00R\rlobby.reserve\x12<\n" +
 	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteH\x00R\flobby.invite\x129\n" +
-	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyH\x00R\vwebpush.keyB\b\n" +
-	"\x06method\"\xff\x14\n" +
+	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyH\x00R\vwebpush.key\x126\n" +
+	"\n" +
+	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListH\x00R\n" +
+	"lobby.listB\b\n" +
+	"\x06method\"\xb7\x15\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -11430,9 +12154,12 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"lobby.seat\x12<\n" +
 	"\rlobby_reserve\x18= \x01(\v2\x14.muster.v1.RoomStateH\x00R\rlobby.reserve\x126\n" +
 	"\flobby_invite\x18> \x01(\v2\x10.muster.v1.EmptyH\x00R\flobby.invite\x12>\n" +
-	"\vwebpush_key\x186 \x01(\v2\x1a.muster.v1.WebpushKeyReplyH\x00R\vwebpush.keyB\x06\n" +
+	"\vwebpush_key\x186 \x01(\v2\x1a.muster.v1.WebpushKeyReplyH\x00R\vwebpush.key\x126\n" +
+	"\n" +
+	"lobby_list\x18F \x01(\v2\x14.muster.v1.LobbyPageH\x00R\n" +
+	"lobby.listB\x06\n" +
 	"\x04body\"\a\n" +
-	"\x05Empty\"\xbd\x01\n" +
+	"\x05Empty\"\xef\x01\n" +
 	"\x05Error\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
@@ -11440,7 +12167,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\tretryable\x18\x04 \x01(\bR\tretryable\x12$\n" +
 	"\x0eretry_after_ms\x18\x05 \x01(\x04R\fretryAfterMs\x12\x14\n" +
 	"\x05users\x18\x06 \x03(\tR\x05users\x12\x18\n" +
-	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\"\xf9\x03\n" +
+	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x120\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xf9\x03\n" +
 	"\aConnect\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x1b\n" +
 	"\tdevice_id\x18\x02 \x01(\tR\bdeviceId\x12,\n" +
@@ -11646,7 +12374,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_keep_msB\r\n" +
 	"\v_keep_bytesB\x0e\n" +
-	"\f_max_members\"\xc0\x06\n" +
+	"\f_max_members\"\xb8\a\n" +
 	"\rLobbySettings\x12\x1f\n" +
 	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12)\n" +
 	"\x05types\x18\x14 \x03(\v2\x13.muster.v1.SeatTypeR\x05types\x12#\n" +
@@ -11670,7 +12398,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\fcountdown_ms\x18' \x01(\x04H\vR\vcountdownMs\x88\x01\x01\x12\x16\n" +
 	"\x06server\x18( \x01(\tR\x06server\x12 \n" +
 	"\tlaunch_ms\x18) \x01(\x04H\fR\blaunchMs\x88\x01\x01\x12\x1e\n" +
-	"\blease_ms\x18* \x01(\x04H\rR\aleaseMs\x88\x01\x01B\v\n" +
+	"\blease_ms\x18* \x01(\x04H\rR\aleaseMs\x88\x01\x01\x12\x1b\n" +
+	"\x06listed\x182 \x01(\bH\x0eR\x06listed\x88\x01\x01\x12\x17\n" +
+	"\x04code\x183 \x01(\bH\x0fR\x04code\x88\x01\x01\x12\x1f\n" +
+	"\bjoinable\x184 \x01(\bH\x10R\bjoinable\x88\x01\x01B\v\n" +
 	"\t_capacityB\r\n" +
 	"\v_spectatorsB\t\n" +
 	"\a_lockedB\x0f\n" +
@@ -11686,7 +12417,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\r_countdown_msB\f\n" +
 	"\n" +
 	"_launch_msB\v\n" +
-	"\t_lease_ms\"\\\n" +
+	"\t_lease_msB\t\n" +
+	"\a_listedB\a\n" +
+	"\x05_codeB\v\n" +
+	"\t_joinable\"\\\n" +
 	"\bSeatType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1a\n" +
 	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x10\n" +
@@ -11718,7 +12452,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x12\n" +
 	"\x04hold\x18\x05 \x01(\bR\x04hold\x12\x10\n" +
 	"\x03end\x18\x06 \x01(\bR\x03end\x12\x1b\n" +
-	"\tclient_id\x18\a \x01(\tR\bclientId\"\xb9\x02\n" +
+	"\tclient_id\x18\a \x01(\tR\bclientId\"\xcd\x02\n" +
 	"\x05Lobby\x12%\n" +
 	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12\x1a\n" +
 	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x14\n" +
@@ -11732,7 +12466,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06launch\x18$ \x01(\tR\x06launch\x12\x18\n" +
 	"\aaddress\x18% \x01(\tR\aaddress\x12\x18\n" +
 	"\x04data\x18& \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x1a\n" +
-	"\bbackfill\x18' \x01(\rR\bbackfill\"\xda\x01\n" +
+	"\bbackfill\x18' \x01(\rR\bbackfill\x12\x12\n" +
+	"\x04code\x182 \x01(\tR\x04code\"\xda\x01\n" +
 	"\x04Seat\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
@@ -11742,14 +12477,65 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06public\x18\x15 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x14\n" +
 	"\x05ready\x18\x1e \x01(\bR\x05ready\x12\x14\n" +
 	"\x05owner\x18\x1f \x01(\bR\x05owner\x12\x1c\n" +
-	"\tsuccessor\x18  \x01(\rR\tsuccessor\"\xa4\x01\n" +
+	"\tsuccessor\x18  \x01(\rR\tsuccessor\"\xaa\x02\n" +
 	"\bRoomJoin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04type\x18\x14 \x01(\tR\x04type\x12\x14\n" +
 	"\x05build\x18\x15 \x01(\tR\x05build\x12\x12\n" +
 	"\x04wait\x18\x16 \x01(\bR\x04wait\x12)\n" +
-	"\x04data\x18\x17 \x01(\v2\x15.muster.v1.MemberDataR\x04data\";\n" +
+	"\x04data\x18\x17 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x12\n" +
+	"\x04code\x182 \x01(\tR\x04code\x12\x16\n" +
+	"\x06friend\x183 \x01(\tR\x06friend\x12*\n" +
+	"\x05quick\x184 \x01(\v2\x14.muster.v1.QuickJoinR\x05quick\x12,\n" +
+	"\x06others\x185 \x01(\v2\x14.muster.v1.LobbyListR\x06others\"\x92\x01\n" +
+	"\tQuickJoin\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x120\n" +
+	"\afilters\x18\x02 \x03(\v2\x16.muster.v1.LobbyFilterR\afilters\x12\x12\n" +
+	"\x04sort\x18\x03 \x03(\tR\x04sort\x12+\n" +
+	"\x06create\x18\x04 \x01(\v2\x13.muster.v1.NewLobbyR\x06create\"t\n" +
+	"\bNewLobby\x123\n" +
+	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
+	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xff\x01\n" +
+	"\tLobbyList\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x120\n" +
+	"\afilters\x18\x02 \x03(\v2\x16.muster.v1.LobbyFilterR\afilters\x12\x12\n" +
+	"\x04sort\x18\x03 \x03(\tR\x04sort\x12\x14\n" +
+	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x14\n" +
+	"\x05after\x18\x05 \x01(\tR\x05after\x12\x12\n" +
+	"\x04full\x18\x06 \x01(\bR\x04full\x12\x16\n" +
+	"\x06locked\x18\a \x01(\bR\x06locked\x12\x18\n" +
+	"\arunning\x18\b \x01(\bR\arunning\x12\x14\n" +
+	"\x05watch\x18\t \x01(\tR\x05watch\x12\x10\n" +
+	"\x03end\x18\n" +
+	" \x01(\bR\x03end\"K\n" +
+	"\vLobbyFilter\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x0e\n" +
+	"\x02op\x18\x02 \x01(\tR\x02op\x12\x1a\n" +
+	"\x05value\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x05value\"}\n" +
+	"\tLobbyPage\x120\n" +
+	"\alobbies\x18\x01 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\x12\x14\n" +
+	"\x05total\x18\x02 \x01(\rR\x05total\x12\x12\n" +
+	"\x04next\x18\x03 \x01(\tR\x04next\x12\x14\n" +
+	"\x05watch\x18\x04 \x01(\tR\x05watch\"\xc0\x02\n" +
+	"\vListedLobby\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1d\n" +
+	"\n" +
+	"created_at\x18\x02 \x01(\x04R\tcreatedAt\x12\x1a\n" +
+	"\bcapacity\x18\x03 \x01(\rR\bcapacity\x12\x14\n" +
+	"\x05taken\x18\x04 \x01(\rR\x05taken\x12\x12\n" +
+	"\x04free\x18\x05 \x01(\rR\x04free\x12*\n" +
+	"\x05types\x18\x06 \x03(\v2\x14.muster.v1.FreeSeatsR\x05types\x12\x14\n" +
+	"\x05phase\x18\a \x01(\tR\x05phase\x12\x18\n" +
+	"\arunning\x18\b \x01(\bR\arunning\x12\x16\n" +
+	"\x06locked\x18\t \x01(\bR\x06locked\x12\x10\n" +
+	"\x03ask\x18\n" +
+	" \x01(\bR\x03ask\x12\x14\n" +
+	"\x05build\x18\v \x01(\tR\x05build\x12\x1c\n" +
+	"\x06public\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\x06public\"3\n" +
+	"\tFreeSeats\x12\x12\n" +
+	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
+	"\x04free\x18\x02 \x01(\rR\x04free\";\n" +
 	"\bRoomQuit\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\"d\n" +
@@ -12119,7 +12905,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"entered_at\x18\x04 \x01(\x04R\tenteredAt\"c\n" +
 	"\vDeviceState\x12,\n" +
 	"\x05class\x18\x01 \x01(\x0e2\x16.muster.v1.DeviceClassR\x05class\x12&\n" +
-	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateR\x05state\"\xa9\x03\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateR\x05state\"\xc5\x03\n" +
 	"\bPresence\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12&\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateR\x05state\x12\x10\n" +
@@ -12135,7 +12921,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	" \x03(\v2\x16.muster.v1.DeviceStateB\x04\x90\xb5\x18\x01R\adevices\x12.\n" +
 	"\x06reason\x18\v \x01(\x0e2\x16.muster.v1.LeaveReasonR\x06reason\x12\x14\n" +
 	"\x05stale\x18\f \x01(\bR\x05stale\x12\x18\n" +
-	"\bas_of_at\x18\r \x01(\x04R\x06asOfAt\"\xb0\x01\n" +
+	"\bas_of_at\x18\r \x01(\x04R\x06asOfAt\x12\x1a\n" +
+	"\bjoinable\x182 \x01(\bR\bjoinable\"\xb0\x01\n" +
 	"\x04Self\x12/\n" +
 	"\bpresence\x18\x01 \x01(\v2\x13.muster.v1.PresenceR\bpresence\x12\x1c\n" +
 	"\tinvisible\x18\x02 \x01(\bR\tinvisible\x12(\n" +
@@ -12170,7 +12957,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\treconnect\x18\x03 \x01(\bR\treconnect\x12$\n" +
 	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\",\n" +
 	"\x12SessionRevokedPush\x12\x16\n" +
-	"\x06reason\x18\x01 \x01(\tR\x06reason\"\xa4\x06\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\"\xd4\x06\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -12191,7 +12978,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bexpelled\x18\x0f \x03(\tR\bexpelled\x12&\n" +
 	"\x05ticks\x18\x10 \x03(\v2\x10.muster.v1.TicksR\x05ticks\x12,\n" +
 	"\areacted\x18\x11 \x03(\v2\x12.muster.v1.ReactedR\areacted\x12-\n" +
-	"\x06append\x18\x12 \x03(\v2\x15.muster.v1.AppendPushR\x06append*\x8a\x01\n" +
+	"\x06append\x18\x12 \x03(\v2\x15.muster.v1.AppendPushR\x06append\x12.\n" +
+	"\alobbies\x182 \x01(\v2\x14.muster.v1.LobbyPageR\alobbies*\x8a\x01\n" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fSTATE_ONLINE\x10\x01\x12\x0e\n" +
@@ -12237,7 +13025,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 127)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -12289,81 +13077,88 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*Lobby)(nil),                     // 47: muster.v1.Lobby
 	(*Seat)(nil),                      // 48: muster.v1.Seat
 	(*RoomJoin)(nil),                  // 49: muster.v1.RoomJoin
-	(*RoomQuit)(nil),                  // 50: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 51: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 52: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 53: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 54: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 55: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 56: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 57: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 58: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 59: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 60: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 61: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 62: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 63: muster.v1.RoomMember
-	(*Send)(nil),                      // 64: muster.v1.Send
-	(*SendReply)(nil),                 // 65: muster.v1.SendReply
-	(*Edit)(nil),                      // 66: muster.v1.Edit
-	(*Delete)(nil),                    // 67: muster.v1.Delete
-	(*React)(nil),                     // 68: muster.v1.React
-	(*Reacted)(nil),                   // 69: muster.v1.Reacted
-	(*Reaction)(nil),                  // 70: muster.v1.Reaction
-	(*Receipts)(nil),                  // 71: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 72: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 73: muster.v1.Ticks
-	(*Append)(nil),                    // 74: muster.v1.Append
-	(*AppendReply)(nil),               // 75: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 76: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 77: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 78: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 79: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 80: muster.v1.Cast
-	(*CastPush)(nil),                  // 81: muster.v1.CastPush
-	(*History)(nil),                   // 82: muster.v1.History
-	(*Histories)(nil),                 // 83: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 84: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 85: muster.v1.RoomOffset
-	(*Read)(nil),                      // 86: muster.v1.Read
-	(*Conversations)(nil),             // 87: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 88: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 89: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 90: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 91: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 92: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 93: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 94: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 95: muster.v1.MemberChange
-	(*Contact)(nil),                   // 96: muster.v1.Contact
-	(*ContactReply)(nil),              // 97: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 98: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 99: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 100: muster.v1.ContactRow
-	(*Block)(nil),                     // 101: muster.v1.Block
-	(*Publish)(nil),                   // 102: muster.v1.Publish
-	(*PublishReply)(nil),              // 103: muster.v1.PublishReply
-	(*Ack)(nil),                       // 104: muster.v1.Ack
-	(*RoomAck)(nil),                   // 105: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 106: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 107: muster.v1.Device
-	(*WebpushKey)(nil),                // 108: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 109: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 110: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 111: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 112: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 113: muster.v1.Occupant
-	(*DeviceState)(nil),               // 114: muster.v1.DeviceState
-	(*Presence)(nil),                  // 115: muster.v1.Presence
-	(*Self)(nil),                      // 116: muster.v1.Self
-	(*TypingPush)(nil),                // 117: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 118: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 119: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 120: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 121: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 122: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 123: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 124: google.protobuf.FieldOptions
+	(*QuickJoin)(nil),                 // 50: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 51: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 52: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 53: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 54: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 55: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 56: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 57: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 58: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 59: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 60: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 61: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 62: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 63: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 64: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 65: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 66: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 67: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 68: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 69: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 70: muster.v1.RoomMember
+	(*Send)(nil),                      // 71: muster.v1.Send
+	(*SendReply)(nil),                 // 72: muster.v1.SendReply
+	(*Edit)(nil),                      // 73: muster.v1.Edit
+	(*Delete)(nil),                    // 74: muster.v1.Delete
+	(*React)(nil),                     // 75: muster.v1.React
+	(*Reacted)(nil),                   // 76: muster.v1.Reacted
+	(*Reaction)(nil),                  // 77: muster.v1.Reaction
+	(*Receipts)(nil),                  // 78: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 79: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 80: muster.v1.Ticks
+	(*Append)(nil),                    // 81: muster.v1.Append
+	(*AppendReply)(nil),               // 82: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 83: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 84: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 85: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 86: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 87: muster.v1.Cast
+	(*CastPush)(nil),                  // 88: muster.v1.CastPush
+	(*History)(nil),                   // 89: muster.v1.History
+	(*Histories)(nil),                 // 90: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 91: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 92: muster.v1.RoomOffset
+	(*Read)(nil),                      // 93: muster.v1.Read
+	(*Conversations)(nil),             // 94: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 95: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 96: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 97: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 98: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 99: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 100: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 101: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 102: muster.v1.MemberChange
+	(*Contact)(nil),                   // 103: muster.v1.Contact
+	(*ContactReply)(nil),              // 104: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 105: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 106: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 107: muster.v1.ContactRow
+	(*Block)(nil),                     // 108: muster.v1.Block
+	(*Publish)(nil),                   // 109: muster.v1.Publish
+	(*PublishReply)(nil),              // 110: muster.v1.PublishReply
+	(*Ack)(nil),                       // 111: muster.v1.Ack
+	(*RoomAck)(nil),                   // 112: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 113: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 114: muster.v1.Device
+	(*WebpushKey)(nil),                // 115: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 116: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 117: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 118: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 119: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 120: muster.v1.Occupant
+	(*DeviceState)(nil),               // 121: muster.v1.DeviceState
+	(*Presence)(nil),                  // 122: muster.v1.Presence
+	(*Self)(nil),                      // 123: muster.v1.Self
+	(*TypingPush)(nil),                // 124: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 125: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 126: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 127: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 128: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 129: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 130: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 131: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -12382,190 +13177,203 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	29,  // 13: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	31,  // 14: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	32,  // 15: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	96,  // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	98,  // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	101, // 18: muster.v1.Command.block:type_name -> muster.v1.Block
-	102, // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	104, // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	106, // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	107, // 22: muster.v1.Command.device:type_name -> muster.v1.Device
+	103, // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	105, // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	108, // 18: muster.v1.Command.block:type_name -> muster.v1.Block
+	109, // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	111, // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	113, // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	114, // 22: muster.v1.Command.device:type_name -> muster.v1.Device
 	34,  // 23: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	35,  // 24: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	64,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
-	82,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
+	71,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
+	89,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
 	49,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	50,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	51,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	52,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	61,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	86,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
-	87,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	91,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	57,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	58,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	59,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	68,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	93,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
+	94,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	98,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	38,  // 35: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	60,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	66,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	67,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	80,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	83,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	68,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
-	71,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	74,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
-	77,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	59,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	67,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	73,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	74,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	87,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	90,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	75,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
+	78,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	81,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
+	84,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	66,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
 	43,  // 46: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
 	45,  // 47: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
 	46,  // 48: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	108, // 49: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	7,   // 50: muster.v1.Reply.error:type_name -> muster.v1.Error
-	10,  // 51: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	12,  // 52: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	6,   // 53: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	15,  // 54: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	17,  // 55: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	19,  // 56: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	6,   // 57: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	6,   // 58: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	6,   // 59: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	6,   // 60: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	6,   // 61: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	6,   // 62: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	6,   // 63: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	30,  // 64: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	6,   // 65: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	33,  // 66: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	97,  // 67: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	99,  // 68: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	6,   // 69: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	103, // 70: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	6,   // 71: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	6,   // 72: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	6,   // 73: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	123, // 74: muster.v1.Reply.push:type_name -> muster.v1.Push
-	36,  // 75: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	36,  // 76: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	65,  // 77: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	92,  // 78: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	36,  // 79: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	6,   // 80: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	36,  // 81: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	36,  // 82: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	62,  // 83: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	89,  // 84: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	88,  // 85: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	6,   // 86: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 87: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	6,   // 88: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	65,  // 89: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	65,  // 90: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	6,   // 91: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	84,  // 92: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	69,  // 93: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	72,  // 94: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	75,  // 95: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	78,  // 96: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	6,   // 97: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	6,   // 98: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	36,  // 99: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	6,   // 100: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	109, // 101: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	1,   // 102: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	29,  // 103: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	9,   // 104: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	115, // 105: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	30,  // 106: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	116, // 107: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	110, // 108: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	88,  // 109: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	115, // 110: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	115, // 111: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	25,  // 112: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	25,  // 113: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	25,  // 114: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	25,  // 115: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	25,  // 116: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	25,  // 117: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	25,  // 118: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	27,  // 119: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	25,  // 120: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	113, // 121: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	7,   // 122: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	113, // 123: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	39,  // 124: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	37,  // 125: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	42,  // 126: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	39,  // 127: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	37,  // 128: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	47,  // 129: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	39,  // 130: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 131: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	40,  // 132: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	41,  // 133: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	44,  // 134: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	42,  // 135: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	48,  // 136: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	42,  // 137: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	63,  // 138: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	70,  // 139: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	79,  // 140: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	64,  // 141: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	85,  // 142: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	92,  // 143: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	89,  // 144: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	93,  // 145: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	90,  // 146: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	73,  // 147: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	93,  // 148: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	7,   // 149: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	73,  // 150: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	95,  // 151: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	94,  // 152: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	70,  // 153: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	69,  // 154: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	47,  // 155: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	39,  // 156: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 157: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	48,  // 158: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	100, // 159: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	100, // 160: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	105, // 161: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	112, // 162: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	111, // 163: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 164: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 165: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 166: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 167: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 168: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	114, // 169: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 170: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	115, // 171: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 172: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 173: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	113, // 174: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	113, // 175: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	119, // 176: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 177: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	115, // 178: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	116, // 179: muster.v1.Push.self:type_name -> muster.v1.Self
-	117, // 180: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	118, // 181: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	120, // 182: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	121, // 183: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	122, // 184: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	110, // 185: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	100, // 186: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	93,  // 187: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	89,  // 188: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	81,  // 189: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	73,  // 190: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	69,  // 191: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	76,  // 192: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	124, // 193: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	124, // 194: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	195, // [195:195] is the sub-list for method output_type
-	195, // [195:195] is the sub-list for method input_type
-	195, // [195:195] is the sub-list for extension type_name
-	193, // [193:195] is the sub-list for extension extendee
-	0,   // [0:193] is the sub-list for field type_name
+	115, // 49: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	52,  // 50: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	7,   // 51: muster.v1.Reply.error:type_name -> muster.v1.Error
+	10,  // 52: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	12,  // 53: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	6,   // 54: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	15,  // 55: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	17,  // 56: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	19,  // 57: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	6,   // 58: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	6,   // 59: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	6,   // 60: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	6,   // 61: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	6,   // 62: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	6,   // 63: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	6,   // 64: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	30,  // 65: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	6,   // 66: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	33,  // 67: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	104, // 68: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	106, // 69: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	6,   // 70: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	110, // 71: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	6,   // 72: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	6,   // 73: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	6,   // 74: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	130, // 75: muster.v1.Reply.push:type_name -> muster.v1.Push
+	36,  // 76: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	36,  // 77: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	72,  // 78: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	99,  // 79: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	36,  // 80: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	6,   // 81: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	36,  // 82: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	36,  // 83: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	69,  // 84: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	96,  // 85: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	95,  // 86: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	6,   // 87: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 88: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	6,   // 89: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	72,  // 90: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	72,  // 91: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	6,   // 92: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	91,  // 93: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	76,  // 94: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	79,  // 95: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	82,  // 96: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	85,  // 97: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	6,   // 98: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	6,   // 99: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	36,  // 100: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	6,   // 101: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	116, // 102: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	54,  // 103: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	55,  // 104: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 105: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	29,  // 106: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	9,   // 107: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	122, // 108: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	30,  // 109: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	123, // 110: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	117, // 111: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	95,  // 112: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	122, // 113: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	122, // 114: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	25,  // 115: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	25,  // 116: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	25,  // 117: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	25,  // 118: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	25,  // 119: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	25,  // 120: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	25,  // 121: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	27,  // 122: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	25,  // 123: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	120, // 124: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	7,   // 125: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	120, // 126: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	39,  // 127: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	37,  // 128: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	42,  // 129: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	39,  // 130: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	37,  // 131: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	47,  // 132: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	39,  // 133: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 134: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	40,  // 135: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	41,  // 136: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	44,  // 137: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	42,  // 138: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	48,  // 139: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	42,  // 140: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	50,  // 141: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	52,  // 142: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	53,  // 143: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	51,  // 144: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	39,  // 145: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	37,  // 146: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	53,  // 147: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	55,  // 148: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	56,  // 149: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	70,  // 150: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	77,  // 151: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	86,  // 152: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	71,  // 153: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	92,  // 154: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	99,  // 155: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	96,  // 156: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	100, // 157: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	97,  // 158: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	80,  // 159: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	100, // 160: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 161: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	80,  // 162: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	102, // 163: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	101, // 164: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	77,  // 165: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	76,  // 166: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	47,  // 167: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	39,  // 168: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 169: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	48,  // 170: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	107, // 171: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	107, // 172: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	112, // 173: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	119, // 174: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	118, // 175: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 176: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 177: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 178: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 179: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 180: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	121, // 181: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 182: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	122, // 183: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 184: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 185: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	120, // 186: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	120, // 187: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	126, // 188: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 189: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	122, // 190: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	123, // 191: muster.v1.Push.self:type_name -> muster.v1.Self
+	124, // 192: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	125, // 193: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	127, // 194: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	128, // 195: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	129, // 196: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	117, // 197: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	107, // 198: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	100, // 199: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	96,  // 200: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	88,  // 201: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	80,  // 202: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	76,  // 203: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	83,  // 204: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	54,  // 205: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	131, // 206: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	131, // 207: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	208, // [208:208] is the sub-list for method output_type
+	208, // [208:208] is the sub-list for method input_type
+	208, // [208:208] is the sub-list for extension type_name
+	206, // [206:208] is the sub-list for extension extendee
+	0,   // [0:206] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -12624,6 +13432,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_LobbyReserve)(nil),
 		(*Command_LobbyInvite)(nil),
 		(*Command_WebpushKey)(nil),
+		(*Command_LobbyList)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{
 		(*Reply_Error)(nil),
@@ -12678,6 +13487,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_LobbyReserve)(nil),
 		(*Reply_LobbyInvite)(nil),
 		(*Reply_WebpushKey)(nil),
+		(*Reply_LobbyList)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[12].OneofWrappers = []any{}
@@ -12685,16 +13495,16 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[36].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[52].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[78].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[87].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[59].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[85].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[94].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   120,
+			NumMessages:   127,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

@@ -28,6 +28,11 @@ func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (las
 	if err := a.check(ctx, &from, c); err != nil {
 		return nil, err
 	}
+	return a.run(ctx, from, c)
+}
+
+// run is do for a command that was checked.
+func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) (last *link.Down, err error) {
 	asks := request.Of(c).Asks(from, c)
 	for _, up := range append(request.Consents(from, c), asks...) {
 		switch last, err = a.call(ctx, up); {

@@ -24,4 +24,5 @@ func copyClaimIn(to *wire.Claim, from *claimRequestBody) {
 func copyPresent(to *Presence, from *link.View) {
 	to.Text = from.GetText()
 	to.Emoji = from.GetEmoji()
+	to.Joinable = from.GetJoinable()
 }

@@ -21,12 +21,13 @@ import (
 type Error struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
-	Code         uint32   `json:"code" doc:"Number of the error, stable" example:"107"`
-	Name         string   `json:"name" doc:"Name of the error, stable" example:"BAD_REQUEST"`
-	Message      string   `json:"message" doc:"What is wrong, for a human"`
-	Retryable    bool     `json:"retryable" doc:"The same request may succeed later"`
-	RetryAfterMs uint64   `json:"retry_after_ms,omitempty" doc:"Wait at least so long"`
-	Data         Document `json:"data,omitempty" doc:"Of CONFLICT: what there is now, as the call would have answered"`
+	Code         uint32     `json:"code" doc:"Number of the error, stable" example:"107"`
+	Name         string     `json:"name" doc:"Name of the error, stable" example:"BAD_REQUEST"`
+	Message      string     `json:"message" doc:"What is wrong, for a human"`
+	Retryable    bool       `json:"retryable" doc:"The same request may succeed later"`
+	RetryAfterMs uint64     `json:"retry_after_ms,omitempty" doc:"Wait at least so long"`
+	Data         Document   `json:"data,omitempty" doc:"Of CONFLICT: what there is now, as the call would have answered"`
+	Lobbies      []Document `json:"lobbies,omitempty" doc:"Of a join with others: up to 3 other lobbies" nullable:"false"`
 
 	status int
 }

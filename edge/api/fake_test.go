@@ -259,6 +259,8 @@ func (f *fakeCore) ask(shard uint32, ask *link.Ask) *link.Answer {
 	}
 	a := &link.Answer{Code: f.code, Message: "said the core"}
 	switch what := ask.What.(type) {
+	case *link.Ask_Find:
+		a.Found = &link.Found{Room: "game:7"}
 	case *link.Ask_Online:
 		f.asked += int(what.Online.Limit)
 		a.Rows = f.page(shard, ask.App, what.Online)

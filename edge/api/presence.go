@@ -27,6 +27,7 @@ type Presence struct {
 	Devices  Devices  `json:"devices,omitempty"`
 	Reason   string   `json:"reason,omitempty" enum:"explicit,timeout,kicked,node_lost,expired" doc:"Why the user is offline"`
 	Error    *Error   `json:"error,omitempty" doc:"Why this item has no answer"`
+	Joinable bool     `json:"joinable,omitempty" doc:"Sits in a lobby where others may join it"`
 }
 
 var (

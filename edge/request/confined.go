@@ -49,6 +49,10 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 		return o.Has(m.Scheduled.Room)
 	case *wire.Command_Ack:
 		return !slices.ContainsFunc(m.Ack.Rooms, func(at *wire.RoomAck) bool { return !o.Has(at.Room) })
+	case *wire.Command_LobbyList:
+		return m.LobbyList.End || o.hasKind(m.LobbyList.Kind)
+	case *wire.Command_RoomJoin:
+		return o.mayFind(m.RoomJoin)
 	case *wire.Command_Histories:
 		return !slices.ContainsFunc(m.Histories.Rooms, func(at *wire.RoomOffset) bool { return !o.Has(at.Room) })
 	}

@@ -10,5 +10,6 @@
 //	contacts.go, consent.go                      … of relations, …
 //	publish.go, outbox.go, webpush.go            … of what is for those who are away, …
 //	rooms.go, messages.go, conversations.go      … and of rooms that last
+//	finding.go                                   lists of lobbies; joins by code, friend or quick
 //	confined.go, defaults.go                     tokens for some rooms; settings by kind of room
 package request

@@ -239,7 +239,7 @@ func oneself(from Caller, name, room string) *Fault {
 }
 
 func checkJoin(from Caller, m *wire.RoomJoin) *Fault {
-	return cmp.Or(oneself(from, "room.join", m.Room), wishes(from, m))
+	return cmp.Or(checkWay(from, m), wishes(from, m))
 }
 
 func checkQuit(from Caller, m *wire.RoomQuit) *Fault { return oneself(from, "room.quit", m.Room) }

@@ -47,6 +47,7 @@ var Table = []*Command{
 	room("lobby.invite", "invite", (*wire.Command).GetLobbyInvite, checkInvite, sentTo[*wire.LobbyInvite]),
 	room("room.end", "end-room", (*wire.Command).GetRoomEnd, checkEnd, named[*wire.RoomEnd]),
 	room("room.members", "members", (*wire.Command).GetRoomMembers, checkMembers, named[*wire.RoomMembers]),
+	here("lobby.list", "list-lobbies", (*wire.Command).GetLobbyList, upgraded("lobby.list", checkLobbyList)),
 	act("contact", "contact", (*wire.Command).GetContact, checkContact, contact).says(contactReply),
 	ask("contacts", "contacts", (*wire.Command).GetContacts, checkContacts, contacts).says(contactsReply),
 	act("block", "set-blocks", (*wire.Command).GetBlock, checkBlock, block),

@@ -336,6 +336,11 @@ components:
           type: integer
         data:
           description: "Of CONFLICT: what there is now, as the call would have answered"
+        lobbies:
+          description: "Of a join with others: up to 3 other lobbies"
+          items:
+            description: Any JSON value
+          type: array
         message:
           description: What is wrong, for a human
           type: string
@@ -698,6 +703,9 @@ components:
         error:
           $ref: "#/components/schemas/Error"
           description: Why this item has no answer
+        joinable:
+          description: Sits in a lobby where others may join it
+          type: boolean
         last_seen:
           enum:
             - recently
@@ -1228,6 +1236,9 @@ components:
         error:
           $ref: "#/components/schemas/Error"
           description: Why this item has no answer
+        joinable:
+          description: Sits in a lobby where others may join it
+          type: boolean
         last_seen:
           enum:
             - recently
@@ -1370,6 +1381,11 @@ components:
           type: integer
         data:
           description: "Of CONFLICT: what there is now, as the command would have answered. Of FULL: {\"waiting\":n}, how many wait in line."
+        lobbies:
+          description: "Of a room.join with others: up to 3 other lobbies."
+          items:
+            $ref: "#/components/schemas/muster.v1.ListedLobby"
+          type: array
         message:
           description: For developers, not for users.
           type: string
@@ -1391,6 +1407,17 @@ components:
         - code
         - name
         - message
+      type: object
+    muster.v1.FreeSeats:
+      additionalProperties: true
+      description: FreeSeats are the seats of a type that can be had.
+      properties:
+        free:
+          type: integer
+        type:
+          type: string
+      required:
+        - type
       type: object
     muster.v1.HistoryReply:
       additionalProperties: true
@@ -1434,6 +1461,50 @@ components:
         - from
         - head
       type: object
+    muster.v1.ListedLobby:
+      additionalProperties: true
+      description: ListedLobby is what anybody may know of a listed lobby.
+      properties:
+        ask:
+          description: Who joins it asks to.
+          type: boolean
+        build:
+          description: That a join has to name.
+          type: string
+        capacity:
+          description: Seats for players, …
+          type: integer
+        created_at:
+          type: integer
+        free:
+          description: … and those that can be had.
+          type: integer
+        locked:
+          description: Or closed.
+          type: boolean
+        phase:
+          description: As the lobby has it.
+          type: string
+        public:
+          description: That part of its document.
+        room:
+          type: string
+        running:
+          description: Its game has begun.
+          type: boolean
+        taken:
+          description: … those that are taken or reserved, …
+          type: integer
+        types:
+          description: By type, spectators too.
+          items:
+            $ref: "#/components/schemas/muster.v1.FreeSeats"
+          type: array
+      required:
+        - room
+        - created_at
+        - capacity
+      type: object
     muster.v1.Lobby:
       additionalProperties: true
       description: Lobby is how a lobby stands.
@@ -1452,6 +1523,9 @@ components:
           type: integer
         cause:
           description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+          type: string
+        code:
+          description: 6 letters and digits, if its settings want a code.
           type: string
         data:
           description: What else it tells the players.
@@ -1478,6 +1552,24 @@ components:
       required:
         - capacity
       type: object
+    muster.v1.LobbyPage:
+      additionalProperties: true
+      description: LobbyPage is a part of a list of lobbies.
+      properties:
+        lobbies:
+          items:
+            $ref: "#/components/schemas/muster.v1.ListedLobby"
+          type: array
+        next:
+          description: "There are more: the after of the next page."
+          type: string
+        total:
+          description: How many pass the filters.
+          type: integer
+        watch:
+          description: As given with lobby.list.
+          type: string
+      type: object
     muster.v1.LobbySettings:
       additionalProperties: true
       description: LobbySettings are the rules of a lobby. What is absent stays as it is, or as it is by default.
@@ -1491,6 +1583,9 @@ components:
         check_ms:
           description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
           type: integer
+        code:
+          description: It has a code, by which anybody may join it.
+          type: boolean
         conversation:
           description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
           type: boolean
@@ -1506,12 +1601,18 @@ components:
         grace_ms:
           description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
           type: integer
+        joinable:
+          description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
+          type: boolean
         launch_ms:
           description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
           type: integer
         lease_ms:
           description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
           type: integer
+        listed:
+          description: It is in the list of its kind, with the public part of its document, and anybody may join it.
+          type: boolean
         locked:
           description: Nobody joins but those for whom a seat is held. Members come back as ever.
           type: boolean
@@ -2506,6 +2607,428 @@ paths:
       summary: Why a user shows what it shows
       tags:
         - operations
+  /v1/lobbies/join:
+    post:
+      description: By code, friend or quick, with the rights of that user. Give a client_id to repeat it safely.
+      operationId: find-lobby
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: RoomJoin makes this user a member, if the room's settings let it.
+              properties:
+                build:
+                  description: Of the game. A lobby that names another one answers WRONG_BUILD.
+                  type: string
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                code:
+                  description: "Instead of room: the code of a lobby, as somebody has typed it."
+                  type: string
+                data:
+                  additionalProperties: false
+                  description: "In a lobby: what this user keeps with its seat."
+                  properties:
+                    public:
+                      description: For all members.
+                    self:
+                      description: For this user alone.
+                  type: object
+                friend:
+                  description: "Instead of room: a user whose presence says joinable."
+                  type: string
+                others:
+                  additionalProperties: false
+                  description: If the lobby is full, locked or gone, the error names others from this list.
+                  properties:
+                    after:
+                      description: The next of the page before.
+                      type: string
+                    end:
+                      description: Watch the list of that name no longer.
+                      type: boolean
+                    filters:
+                      description: All of them have to hold; at most 10.
+                      items:
+                        additionalProperties: false
+                        description: LobbyFilter is a condition on lobbies.
+                        properties:
+                          key:
+                            description: room, created_at, capacity, taken, free, phase, build, free.TYPE or public.NAME, where names nest by dots.
+                            type: string
+                          op:
+                            description: = (if absent), !=, <, <=, >, >=, in (one of an array), prefix, or has (the lobby's array holds the value).
+                            type: string
+                          value:
+                            description: A number, string or boolean, or an array of them; at most 1 KiB.
+                        required:
+                          - key
+                          - value
+                        type: object
+                      type: array
+                    full:
+                      description: Those without a free seat for a player, too.
+                      type: boolean
+                    kind:
+                      description: Of the lobbies. Needed, but with end.
+                      type: string
+                    limit:
+                      description: At most 200; if absent 50.
+                      type: integer
+                    locked:
+                      description: Those that are locked, too.
+                      type: boolean
+                    running:
+                      description: Those whose game has begun, too.
+                      type: boolean
+                    sort:
+                      description: At most 3 keys, as of filters; with - before one the greatest is first. Of equals the oldest is first.
+                      items:
+                        type: string
+                      type: array
+                    watch:
+                      description: "A name of at most 64 bytes: push this page when it has changed, at most once a second, as long as the socket lasts. It replaces a list of that name; a session has at most 8."
+                      type: string
+                  type: object
+                quick:
+                  additionalProperties: false
+                  description: "Instead of room: any listed lobby that suits. It needs client_id, which may be 9 minutes old."
+                  properties:
+                    create:
+                      additionalProperties: false
+                      description: The lobby to make if there is none. It is listed, and has to pass the filters.
+                      properties:
+                        document:
+                          additionalProperties: false
+                          description: As for room.create.
+                          properties:
+                            members:
+                              description: For members; at most 16 KiB, as the others.
+                            owner:
+                              description: For the owner.
+                            public:
+                              description: For all who may know of the room; at most 2 KiB.
+                            server:
+                              description: For the application alone.
+                          type: object
+                        settings:
+                          additionalProperties: false
+                          description: As for room.create.
+                          properties:
+                            closed:
+                              description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
+                              type: boolean
+                            enter:
+                              description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                              enum:
+                                - members
+                                - moderators
+                                - everyone
+                              type: string
+                            history:
+                              description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                              enum:
+                                - all
+                                - since_join
+                              type: string
+                            join:
+                              description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
+                              enum:
+                                - invite
+                                - ask
+                                - friends
+                                - everyone
+                              type: string
+                            keep_bytes:
+                              description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
+                              type: integer
+                            keep_ms:
+                              description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                              type: integer
+                            lobby:
+                              additionalProperties: false
+                              description: "Makes it a lobby, when it is made: a room whose members have seats."
+                              properties:
+                                build:
+                                  description: Who joins has to name the same; at most 64 bytes.
+                                  type: string
+                                capacity:
+                                  description: "How many seats it has, without those of spectators: 1 to 1,000; if absent as many as its types have, or 8. It cannot be less than are taken."
+                                  type: integer
+                                check_ms:
+                                  description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                                  type: integer
+                                code:
+                                  description: It has a code, by which anybody may join it.
+                                  type: boolean
+                                conversation:
+                                  description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
+                                  type: boolean
+                                countdown_ms:
+                                  description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                                  type: integer
+                                empty_ms:
+                                  description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                                  type: integer
+                                game_grace_ms:
+                                  description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                                  type: integer
+                                grace_ms:
+                                  description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                                  type: integer
+                                joinable:
+                                  description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
+                                  type: boolean
+                                launch_ms:
+                                  description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                                  type: integer
+                                lease_ms:
+                                  description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                                  type: integer
+                                listed:
+                                  description: It is in the list of its kind, with the public part of its document, and anybody may join it.
+                                  type: boolean
+                                locked:
+                                  description: Nobody joins but those for whom a seat is held. Members come back as ever.
+                                  type: boolean
+                                min_ready:
+                                  description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                                  type: integer
+                                owner:
+                                  description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                                  type: string
+                                owner_ms:
+                                  description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                                  type: integer
+                                server:
+                                  description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                                  type: string
+                                spectators:
+                                  description: "How many seats of the type spectator it has: 0 to 100; if absent 10."
+                                  type: integer
+                                start:
+                                  description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                                  type: string
+                                types:
+                                  description: Its teams or parts, at most 32. They replace all that there were; who had a type that is gone gets another.
+                                  items:
+                                    additionalProperties: false
+                                    description: SeatType is a team, or a part that some play.
+                                    properties:
+                                      by:
+                                        description: "Who chooses it: self (if absent), or owner: moderators and the application."
+                                        enum:
+                                          - self
+                                          - owner
+                                        type: string
+                                      capacity:
+                                        description: How many seats it has.
+                                        type: integer
+                                      min:
+                                        description: How many of them are needed. Who names no type gets these first.
+                                        type: integer
+                                      type:
+                                        description: "Its name: [A-Za-z0-9._@+=-]{1,32}, but not spectator."
+                                        type: string
+                                    required:
+                                      - type
+                                      - capacity
+                                    type: object
+                                  type: array
+                                unready_ms:
+                                  description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+                                  type: integer
+                              type: object
+                            max_members:
+                              description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
+                              type: integer
+                            send:
+                              description: "Who may write: members (if absent), moderators or everyone."
+                              enum:
+                                - members
+                                - moderators
+                                - everyone
+                              type: string
+                            slow_ms:
+                              description: The least time between two messages of one member; at most 3,600,000.
+                              type: integer
+                          type: object
+                      type: object
+                    filters:
+                      description: As for lobby.list.
+                      items:
+                        additionalProperties: false
+                        description: LobbyFilter is a condition on lobbies.
+                        properties:
+                          key:
+                            description: room, created_at, capacity, taken, free, phase, build, free.TYPE or public.NAME, where names nest by dots.
+                            type: string
+                          op:
+                            description: = (if absent), !=, <, <=, >, >=, in (one of an array), prefix, or has (the lobby's array holds the value).
+                            type: string
+                          value:
+                            description: A number, string or boolean, or an array of them; at most 1 KiB.
+                        required:
+                          - key
+                          - value
+                        type: object
+                      type: array
+                    kind:
+                      description: Of the lobbies.
+                      type: string
+                    sort:
+                      description: As for lobby.list.
+                      items:
+                        type: string
+                      type: array
+                  required:
+                    - kind
+                  type: object
+                room:
+                  type: string
+                type:
+                  description: "In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type."
+                  type: string
+                wait:
+                  description: "Instead of FULL: wait in line, for 10 minutes from the last such command. The answer has place. When it is this user's turn a seat is reserved for 15 s, and its outbox says so: then it joins again, with a new client_id."
+                  type: boolean
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomState"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Find a lobby for a user, and join it
+      tags:
+        - lobbies
+  /v1/lobbies/list:
+    post:
+      description: NOT_READY while the list settles, never a part of it.
+      operationId: list-lobbies
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: "LobbyList lists the listed lobbies of a kind that can be joined now. NOT_READY: the list is not whole yet."
+              properties:
+                after:
+                  description: The next of the page before.
+                  type: string
+                filters:
+                  description: All of them have to hold; at most 10.
+                  items:
+                    additionalProperties: false
+                    description: LobbyFilter is a condition on lobbies.
+                    properties:
+                      key:
+                        description: room, created_at, capacity, taken, free, phase, build, free.TYPE or public.NAME, where names nest by dots.
+                        type: string
+                      op:
+                        description: = (if absent), !=, <, <=, >, >=, in (one of an array), prefix, or has (the lobby's array holds the value).
+                        type: string
+                      value:
+                        description: A number, string or boolean, or an array of them; at most 1 KiB.
+                    required:
+                      - key
+                      - value
+                    type: object
+                  type: array
+                full:
+                  description: Those without a free seat for a player, too.
+                  type: boolean
+                kind:
+                  description: Of the lobbies. Needed, but with end.
+                  type: string
+                limit:
+                  description: At most 200; if absent 50.
+                  type: integer
+                locked:
+                  description: Those that are locked, too.
+                  type: boolean
+                running:
+                  description: Those whose game has begun, too.
+                  type: boolean
+                sort:
+                  description: At most 3 keys, as of filters; with - before one the greatest is first. Of equals the oldest is first.
+                  items:
+                    type: string
+                  type: array
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.LobbyPage"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Listed lobbies of a kind
+      tags:
+        - lobbies
   /v1/nodes/{name}/drain:
     post:
       operationId: drain-node
@@ -2967,6 +3490,9 @@ paths:
                         check_ms:
                           description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
                           type: integer
+                        code:
+                          description: It has a code, by which anybody may join it.
+                          type: boolean
                         conversation:
                           description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
                           type: boolean
@@ -2982,12 +3508,18 @@ paths:
                         grace_ms:
                           description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
                           type: integer
+                        joinable:
+                          description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
+                          type: boolean
                         launch_ms:
                           description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
                           type: integer
                         lease_ms:
                           description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
                           type: integer
+                        listed:
+                          description: It is in the list of its kind, with the public part of its document, and anybody may join it.
+                          type: boolean
                         locked:
                           description: Nobody joins but those for whom a seat is held. Members come back as ever.
                           type: boolean
@@ -3363,6 +3895,9 @@ paths:
                         check_ms:
                           description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
                           type: integer
+                        code:
+                          description: It has a code, by which anybody may join it.
+                          type: boolean
                         conversation:
                           description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
                           type: boolean
@@ -3378,12 +3913,18 @@ paths:
                         grace_ms:
                           description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
                           type: integer
+                        joinable:
+                          description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
+                          type: boolean
                         launch_ms:
                           description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
                           type: integer
                         lease_ms:
                           description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
                           type: integer
+                        listed:
+                          description: It is in the list of its kind, with the public part of its document, and anybody may join it.
+                          type: boolean
                         locked:
                           description: Nobody joins but those for whom a seat is held. Members come back as ever.
                           type: boolean
@@ -3732,6 +4273,9 @@ paths:
                 client_id:
                   description: "If given, as for send: it is done once, however late a copy of it comes."
                   type: string
+                code:
+                  description: "Instead of room: the code of a lobby, as somebody has typed it."
+                  type: string
                 data:
                   additionalProperties: false
                   description: "In a lobby: what this user keeps with its seat."
@@ -3740,6 +4284,256 @@ paths:
                       description: For all members.
                     self:
                       description: For this user alone.
+                  type: object
+                friend:
+                  description: "Instead of room: a user whose presence says joinable."
+                  type: string
+                others:
+                  additionalProperties: false
+                  description: If the lobby is full, locked or gone, the error names others from this list.
+                  properties:
+                    after:
+                      description: The next of the page before.
+                      type: string
+                    end:
+                      description: Watch the list of that name no longer.
+                      type: boolean
+                    filters:
+                      description: All of them have to hold; at most 10.
+                      items:
+                        additionalProperties: false
+                        description: LobbyFilter is a condition on lobbies.
+                        properties:
+                          key:
+                            description: room, created_at, capacity, taken, free, phase, build, free.TYPE or public.NAME, where names nest by dots.
+                            type: string
+                          op:
+                            description: = (if absent), !=, <, <=, >, >=, in (one of an array), prefix, or has (the lobby's array holds the value).
+                            type: string
+                          value:
+                            description: A number, string or boolean, or an array of them; at most 1 KiB.
+                        required:
+                          - key
+                          - value
+                        type: object
+                      type: array
+                    full:
+                      description: Those without a free seat for a player, too.
+                      type: boolean
+                    kind:
+                      description: Of the lobbies. Needed, but with end.
+                      type: string
+                    limit:
+                      description: At most 200; if absent 50.
+                      type: integer
+                    locked:
+                      description: Those that are locked, too.
+                      type: boolean
+                    running:
+                      description: Those whose game has begun, too.
+                      type: boolean
+                    sort:
+                      description: At most 3 keys, as of filters; with - before one the greatest is first. Of equals the oldest is first.
+                      items:
+                        type: string
+                      type: array
+                    watch:
+                      description: "A name of at most 64 bytes: push this page when it has changed, at most once a second, as long as the socket lasts. It replaces a list of that name; a session has at most 8."
+                      type: string
+                  type: object
+                quick:
+                  additionalProperties: false
+                  description: "Instead of room: any listed lobby that suits. It needs client_id, which may be 9 minutes old."
+                  properties:
+                    create:
+                      additionalProperties: false
+                      description: The lobby to make if there is none. It is listed, and has to pass the filters.
+                      properties:
+                        document:
+                          additionalProperties: false
+                          description: As for room.create.
+                          properties:
+                            members:
+                              description: For members; at most 16 KiB, as the others.
+                            owner:
+                              description: For the owner.
+                            public:
+                              description: For all who may know of the room; at most 2 KiB.
+                            server:
+                              description: For the application alone.
+                          type: object
+                        settings:
+                          additionalProperties: false
+                          description: As for room.create.
+                          properties:
+                            closed:
+                              description: "Closed: nobody writes any more, and it is in no list of conversations. What was said can still be read."
+                              type: boolean
+                            enter:
+                              description: "Who may be there by room.enter: members (if absent), moderators or everyone. Who may enter may read, as members may."
+                              enum:
+                                - members
+                                - moderators
+                                - everyone
+                              type: string
+                            history:
+                              description: "What a member may read: all (if absent), or since_join: nothing of before it came, nor how that is changed later."
+                              enum:
+                                - all
+                                - since_join
+                              type: string
+                            join:
+                              description: "Who may become a member by room.join: invite (if absent: nobody, members are added), ask (when a moderator adds it), friends (whom a member has approved as a contact) or everyone."
+                              enum:
+                                - invite
+                                - ask
+                                - friends
+                                - everyone
+                              type: string
+                            keep_bytes:
+                              description: "How much is kept, in bytes of what was said; the oldest goes first: 1,048,576 to 1,099,511,627,776; if absent 1 GiB. Only an application can say more than that."
+                              type: integer
+                            keep_ms:
+                              description: "How long entries of the log are kept: 60,000 to 315,360,000,000; if absent 90 days. Only an application can say more than that."
+                              type: integer
+                            lobby:
+                              additionalProperties: false
+                              description: "Makes it a lobby, when it is made: a room whose members have seats."
+                              properties:
+                                build:
+                                  description: Who joins has to name the same; at most 64 bytes.
+                                  type: string
+                                capacity:
+                                  description: "How many seats it has, without those of spectators: 1 to 1,000; if absent as many as its types have, or 8. It cannot be less than are taken."
+                                  type: integer
+                                check_ms:
+                                  description: "How long the ready check lasts: 5,000 to 120,000; if absent 30,000."
+                                  type: integer
+                                code:
+                                  description: It has a code, by which anybody may join it.
+                                  type: boolean
+                                conversation:
+                                  description: It is in its members' lists of conversations, with unread counts, receipts and push. Only its kind or the application says so, when it is made.
+                                  type: boolean
+                                countdown_ms:
+                                  description: "How long the countdown lasts: 0 to 60,000; if absent 5,000."
+                                  type: integer
+                                empty_ms:
+                                  description: "How long the lobby lasts without a seat: up to 7 days, or no end; if absent 60,000. One that never had any lasts 15 s, or this long if it is given and more."
+                                  type: integer
+                                game_grace_ms:
+                                  description: "The same while allocating and in the game: 0 to 3,600,000, or no end; if absent 120,000."
+                                  type: integer
+                                grace_ms:
+                                  description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                                  type: integer
+                                joinable:
+                                  description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
+                                  type: boolean
+                                launch_ms:
+                                  description: "How long a game server has to attach: 5,000 to 300,000; if absent 30,000."
+                                  type: integer
+                                lease_ms:
+                                  description: "How long the game goes on without a request of the server of a hook: 5,000 to 300,000; if absent 30,000."
+                                  type: integer
+                                listed:
+                                  description: It is in the list of its kind, with the public part of its document, and anybody may join it.
+                                  type: boolean
+                                locked:
+                                  description: Nobody joins but those for whom a seat is held. Members come back as ever.
+                                  type: boolean
+                                min_ready:
+                                  description: "How many players have to be ready; absent or 0: all. Spectators never count."
+                                  type: integer
+                                owner:
+                                  description: "Who owns it: oldest (if absent: after the owner a successor, else who has been there longest), manual (only a successor), none, or server (no member, and its game server may do what owners do)."
+                                  type: string
+                                owner_ms:
+                                  description: "How long an owner who is disconnected stays it: 0 to 120,000; if absent 10,000."
+                                  type: integer
+                                server:
+                                  description: "Where the game runs: hook (launch-hook is asked), owner (on the owner's device) or none; if absent hook where there is one, else none. Only an application can say another than the kind does."
+                                  type: string
+                                spectators:
+                                  description: "How many seats of the type spectator it has: 0 to 100; if absent 10."
+                                  type: integer
+                                start:
+                                  description: "Who starts the game: owner (if absent), or ready: it starts by itself when enough are."
+                                  type: string
+                                types:
+                                  description: Its teams or parts, at most 32. They replace all that there were; who had a type that is gone gets another.
+                                  items:
+                                    additionalProperties: false
+                                    description: SeatType is a team, or a part that some play.
+                                    properties:
+                                      by:
+                                        description: "Who chooses it: self (if absent), or owner: moderators and the application."
+                                        enum:
+                                          - self
+                                          - owner
+                                        type: string
+                                      capacity:
+                                        description: How many seats it has.
+                                        type: integer
+                                      min:
+                                        description: How many of them are needed. Who names no type gets these first.
+                                        type: integer
+                                      type:
+                                        description: "Its name: [A-Za-z0-9._@+=-]{1,32}, but not spectator."
+                                        type: string
+                                    required:
+                                      - type
+                                      - capacity
+                                    type: object
+                                  type: array
+                                unready_ms:
+                                  description: "How long such a member stays ready: 2,000 to 30,000; if absent 10,000."
+                                  type: integer
+                              type: object
+                            max_members:
+                              description: How many may belong to it, up to 100,000; if absent 10,000. Only an application can say more than that.
+                              type: integer
+                            send:
+                              description: "Who may write: members (if absent), moderators or everyone."
+                              enum:
+                                - members
+                                - moderators
+                                - everyone
+                              type: string
+                            slow_ms:
+                              description: The least time between two messages of one member; at most 3,600,000.
+                              type: integer
+                          type: object
+                      type: object
+                    filters:
+                      description: As for lobby.list.
+                      items:
+                        additionalProperties: false
+                        description: LobbyFilter is a condition on lobbies.
+                        properties:
+                          key:
+                            description: room, created_at, capacity, taken, free, phase, build, free.TYPE or public.NAME, where names nest by dots.
+                            type: string
+                          op:
+                            description: = (if absent), !=, <, <=, >, >=, in (one of an array), prefix, or has (the lobby's array holds the value).
+                            type: string
+                          value:
+                            description: A number, string or boolean, or an array of them; at most 1 KiB.
+                        required:
+                          - key
+                          - value
+                        type: object
+                      type: array
+                    kind:
+                      description: Of the lobbies.
+                      type: string
+                    sort:
+                      description: As for lobby.list.
+                      items:
+                        type: string
+                      type: array
+                  required:
+                    - kind
                   type: object
                 type:
                   description: "In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type."

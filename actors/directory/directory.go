@@ -1,0 +1,226 @@
+package directory
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/directory/query"
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+const (
+	stay = time.Minute // after the last question
+
+	// A page answers equal queries for so long, however much changes.
+	shared   = 100 * time.Millisecond
+	maxPages = 256 // of one list, in a second
+
+	// visits is how many lobbies are looked at for pages in a second. Users and rooms of the shard wait meanwhile.
+	visits = 3_000_000
+)
+
+// Directory is the lists of one shard. It is not safe for concurrent use.
+type Directory struct {
+	sources [link.Shards]source
+	heard   int                // of them, that have announced all once
+	lists   map[core.Key]*list // by application and kind
+	asked   time.Time
+	visited int // in this second
+	beats   int
+}
+
+// source is a shard that announces.
+type source struct {
+	term, seq uint64
+	heard     bool // it has announced all once
+	whole     bool // and nothing was lost since it began to last
+	lobbies   map[core.Key]*entry
+	unsaid    map[core.Key]*entry // of those, while it announces all
+}
+
+// list is the lobbies of one application and kind.
+type list struct {
+	entries []*entry          // in no order
+	byRoom  map[string]*entry // the same
+	holds   map[string]hold   // by user
+	changes uint64
+	pages   map[string]page // by query
+}
+
+type entry struct {
+	*query.Lobby
+	index   int
+	held    map[string]int // seats that are promised, by type
+	planned time.Time      // it is yet to be made, and forgotten then; zero: it is announced
+}
+
+type page struct {
+	encoded []byte
+	changes uint64
+	at      time.Time
+}
+
+// New makes a directory, which knows nothing until its Beat is answered.
+func New(now time.Time) *Directory { return &Directory{lists: map[core.Key]*list{}, asked: now} }
+
+// Settled reports that all shards have announced their lobbies. Until then it must not be asked.
+func (d *Directory) Settled() bool { return d.heard == link.Shards }
+
+// Use notes that somebody wants to ask.
+func (d *Directory) Use(now time.Time) { d.asked = now }
+
+// Idle reports that nobody has for long.
+func (d *Directory) Idle(now time.Time) bool { return now.Sub(d.asked) >= stay }
+
+// Len is how many lobbies are listed.
+func (d *Directory) Len() (n int) {
+	for i := range d.sources {
+		n += len(d.sources[i].lobbies)
+	}
+	return n
+}
+
+// Beat is due once a second. It says of which shards all is wanted: those that are not known, and one in turn, which
+// looks then whether its rows are true.
+func (d *Directory) Beat(now time.Time) (all [link.Shards]bool) {
+	for key, l := range d.lists {
+		l.pages = nil
+		if l.lapse(now); len(l.entries) == 0 {
+			delete(d.lists, key)
+		}
+	}
+	for i := range all {
+		all[i] = !d.sources[i].whole || i == d.beats%link.Shards
+	}
+	d.visited = 0
+	d.beats++
+	return all
+}
+
+// Take takes an announcement. lost: one before it has not come, and all should be asked for at once.
+func (d *Directory) Take(m *link.Listed) (lost bool) {
+	s := &d.sources[m.Source]
+	switch {
+	case m.Term < s.term:
+		return false // of a leader that is none any more
+	case m.Begins:
+		s.whole, s.unsaid = true, maps.Clone(s.lobbies)
+	case !s.whole:
+		return false
+	case m.Term != s.term || m.Seq != s.seq+1:
+		s.whole = false
+		return true
+	}
+	s.term, s.seq = m.Term, m.Seq
+	for _, l := range m.Lobbies {
+		d.change(s, l)
+	}
+	if m.Ends {
+		for key := range s.unsaid {
+			d.change(s, &link.Listing{App: key.App, Room: key.User})
+		}
+		if !s.heard {
+			s.heard = true
+			d.heard++
+		}
+	}
+	return false
+}
+
+func (d *Directory) listOf(app, kind string) *list {
+	key := core.Key{App: app, User: kind}
+	if d.lists[key] == nil {
+		d.lists[key] = &list{byRoom: map[string]*entry{}, holds: map[string]hold{}}
+	}
+	return d.lists[key]
+}
+
+func (d *Directory) change(s *source, m *link.Listing) {
+	key, l, row := core.Key{App: m.App, User: m.Room}, d.listOf(m.App, wire.KindOf(m.Room)), &wire.ListedLobby{}
+	delete(s.unsaid, key)
+	if len(m.Row) == 0 || proto.Unmarshal(m.Row, row) != nil {
+		delete(s.lobbies, key)
+		l.remove(m.Room)
+		return
+	}
+	if s.lobbies == nil {
+		s.lobbies = map[core.Key]*entry{}
+	}
+	e := l.put(row)
+	s.lobbies[key], e.planned = e, time.Time{}
+	for _, user := range m.Seated { // the row counts them now
+		if l.holds[user].in == e {
+			l.release(user)
+		}
+	}
+}
+
+func (l *list) put(row *wire.ListedLobby) *entry {
+	e := l.byRoom[row.Room]
+	if e == nil {
+		e = &entry{index: len(l.entries)}
+		l.entries, l.byRoom[row.Room] = append(l.entries, e), e
+	}
+	e.Lobby = query.NewLobby(row)
+	l.changes++
+	return e
+}
+
+func (l *list) remove(room string) {
+	e := l.byRoom[room]
+	if e == nil {
+		return
+	}
+	n := len(l.entries) - 1
+	l.entries[e.index], l.entries[n].index = l.entries[n], e.index
+	l.entries = slices.Delete(l.entries, n, n+1)
+	delete(l.byRoom, room)
+	l.changes++
+}
+
+// those are the lobbies of the entries that pass a test.
+func (l *list) those(pass func(*entry) bool) func(yield func(*query.Lobby) bool) {
+	return func(yield func(*query.Lobby) bool) {
+		for _, e := range l.entries {
+			if pass(e) && !yield(e.Lobby) {
+				return
+			}
+		}
+	}
+}
+
+// Page answers an encoded wire.LobbyList with an encoded wire.LobbyPage, which must not be changed. fresh: it had to be
+// worked out.
+func (d *Directory) Page(now time.Time, app string, asked []byte) (encoded []byte, fresh bool, _ Refusal) {
+	m := &wire.LobbyList{}
+	_ = proto.Unmarshal(asked, m) // else it has no kind
+	l := d.listOf(app, m.Kind)
+	if p, known := l.pages[string(asked)]; known && (p.changes == l.changes || now.Sub(p.at).Abs() < shared) {
+		return p.encoded, false, Refusal{}
+	}
+	q, err := query.Parse(m)
+	switch {
+	case err != nil:
+		return nil, false, Refusal{core.BadRequest, err.Error()}
+	case d.visited >= visits:
+		return nil, false, Refusal{core.Busy, "too many different lists are asked for"}
+	}
+	d.visited += len(l.entries)
+	encoded, _ = proto.Marshal(q.Page(l.those(func(e *entry) bool { return e.planned.IsZero() })))
+	if l.pages == nil || len(l.pages) == maxPages {
+		l.pages = map[string]page{}
+	}
+	l.pages[string(asked)] = page{encoded, l.changes, now}
+	return encoded, true, Refusal{}
+}
+
+// Refusal says why there is no answer. The zero value says that there is one.
+type Refusal struct {
+	Code    core.Code
+	Message string
+}

@@ -1,0 +1,103 @@
+package query
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/clients/wire"
+)
+
+type filter struct {
+	path
+	holds func(have, want any) bool
+	value any
+}
+
+var operators = map[string]func(have, want any) bool{
+	"=":   equal,
+	"!=":  func(have, want any) bool { return !equal(have, want) },
+	"<":   ordered(func(c int) bool { return c < 0 }),
+	"<=":  ordered(func(c int) bool { return c <= 0 }),
+	">":   ordered(func(c int) bool { return c > 0 }),
+	">=":  ordered(func(c int) bool { return c >= 0 }),
+	"in":  func(have, want any) bool { return contains(want, have) },
+	"has": contains,
+	"prefix": func(have, want any) bool {
+		text, ok := have.(string)
+		return ok && strings.HasPrefix(text, want.(string))
+	},
+}
+
+func parseFilter(m *wire.LobbyFilter) (f filter, err error) {
+	if f.path, err = parsePath(m.GetKey()); err != nil {
+		return f, fmt.Errorf("key: %w", err)
+	}
+	if f.holds = operators[cmp.Or(m.Op, "=")]; f.holds == nil {
+		return f, errors.New("op: want =, !=, <, <=, >, >=, in, prefix or has")
+	}
+	if len(m.Value) > wire.MaxFilterValue || json.Unmarshal([]byte(m.Value), &f.value) != nil {
+		return f, fmt.Errorf("value: want JSON of at most %d bytes", wire.MaxFilterValue)
+	}
+	switch list, isList := f.value.([]any); {
+	case m.Op == "in" && (!isList || slices.ContainsFunc(list, func(v any) bool { return typeOf(v) == none })):
+		return f, errors.New("value: want an array of numbers, strings or booleans")
+	case m.Op == "prefix" && typeOf(f.value) != text:
+		return f, errors.New("value: want a string")
+	case m.Op != "in" && typeOf(f.value) == none:
+		return f, errors.New("value: want a number, a string or a boolean")
+	}
+	return f, nil
+}
+
+// The types of values, in the order in which they are sorted.
+const (
+	boolean = iota
+	number
+	text
+	none // or one that has no order
+)
+
+func typeOf(v any) int {
+	switch v.(type) {
+	case bool:
+		return boolean
+	case float64:
+		return number
+	case string:
+		return text
+	}
+	return none
+}
+
+// compare orders any two values.
+func compare(a, b any) int {
+	switch t := typeOf(a); {
+	case t != typeOf(b):
+		return t - typeOf(b)
+	case t == number:
+		return cmp.Compare(a.(float64), b.(float64))
+	case t == text:
+		return strings.Compare(a.(string), b.(string))
+	case t == none || a == b:
+		return 0
+	case a == true:
+		return 1
+	}
+	return -1
+}
+
+// ordered is an operator that holds only between values of one type.
+func ordered(holds func(comparison int) bool) func(have, want any) bool {
+	return func(have, want any) bool { return typeOf(have) == typeOf(want) && holds(compare(have, want)) }
+}
+
+func equal(a, b any) bool { return typeOf(a) != none && compare(a, b) == 0 }
+
+func contains(list, v any) bool {
+	items, _ := list.([]any)
+	return slices.ContainsFunc(items, func(item any) bool { return equal(item, v) })
+}

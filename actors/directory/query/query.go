@@ -1,0 +1,115 @@
+// Package query says which lobbies somebody looks for, and in which order. Edges check a query with it, directories
+// answer it, and a lobby asks whether it still is what was looked for. It is pure.
+package query
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/clients/wire"
+)
+
+// Lobby is a row of the list, made ready to be searched.
+type Lobby struct {
+	*wire.ListedLobby
+	fields map[string]any // by the first part of a path; values as encoding/json has them
+}
+
+// NewLobby reads a row, which must not change afterwards.
+func NewLobby(row *wire.ListedLobby) *Lobby {
+	var public any
+	_ = json.Unmarshal([]byte(row.Public), &public) // there may be none
+	l := &Lobby{row, map[string]any{
+		"room": row.Room, "created_at": float64(row.CreatedAt), "phase": row.Phase, "build": row.Build,
+		"capacity": float64(row.Capacity), "taken": float64(row.Taken), "free": float64(row.Free), "public": public,
+	}}
+	for _, t := range row.Types {
+		l.fields["free."+t.Type] = float64(t.Free)
+	}
+	return l
+}
+
+// path leads to a value of a lobby.
+type path []string
+
+var keys = []string{"room", "created_at", "capacity", "taken", "free", "phase", "build"}
+
+func parsePath(key string) (path, error) {
+	switch first, rest, _ := strings.Cut(key, "."); {
+	case len(key) > wire.MaxID:
+	case slices.Contains(keys, key), first == "free" && rest != "":
+		return path{key}, nil
+	case first == "public" && rest != "":
+		return strings.Split(key, "."), nil
+	}
+	return nil, fmt.Errorf("want %s, free.<type> or public.<name>", strings.Join(keys, ", "))
+}
+
+// in is nil if the lobby has no such value.
+func (p path) in(l *Lobby) any {
+	v := l.fields[p[0]]
+	for _, name := range p[1:] {
+		object, _ := v.(map[string]any)
+		v = object[name]
+	}
+	return v
+}
+
+// Query is a request for lobbies that was found sound.
+type Query struct {
+	asked   *wire.LobbyList
+	filters []filter
+	sort    []sortKey
+	after   *position
+}
+
+// Parse reads a request. The error begins with the field that is wrong.
+func Parse(m *wire.LobbyList) (q *Query, err error) {
+	switch {
+	case !wire.ValidRoom(m.Kind + ":x"):
+		return nil, errors.New("kind: want that of lobbies, such as game")
+	case len(m.Filters) > wire.MaxFilters:
+		return nil, fmt.Errorf("filters: more than %d", wire.MaxFilters)
+	case len(m.Sort) > wire.MaxSortKeys:
+		return nil, fmt.Errorf("sort: more than %d keys", wire.MaxSortKeys)
+	case m.Limit > wire.MaxLobbyPage:
+		return nil, fmt.Errorf("limit: more than %d", wire.MaxLobbyPage)
+	}
+	q = &Query{asked: m, filters: make([]filter, len(m.Filters)), sort: make([]sortKey, len(m.Sort))}
+	for i, f := range m.Filters {
+		if q.filters[i], err = parseFilter(f); err != nil {
+			return nil, fmt.Errorf("filters[%d].%w", i, err)
+		}
+	}
+	for i, key := range m.Sort {
+		key, q.sort[i].falling = strings.CutPrefix(key, "-")
+		if q.sort[i].path, err = parsePath(key); err != nil {
+			return nil, fmt.Errorf("sort[%d]: %w", i, err)
+		}
+	}
+	if m.After != "" {
+		q.after, err = parseCursor(m.After, len(q.sort))
+	}
+	return q, err
+}
+
+// ParseQuick reads what a quick-join looks for. Whether there is a seat depends on its type, and is not asked here.
+func ParseQuick(m *wire.QuickJoin) (*Query, error) {
+	return Parse(&wire.LobbyList{Kind: m.GetKind(), Filters: m.GetFilters(), Sort: m.GetSort(), Full: true})
+}
+
+// Matches reports that a lobby is one of those that are looked for.
+func (q *Query) Matches(l *Lobby) bool {
+	if l.Free == 0 && !q.asked.Full || l.Locked && !q.asked.Locked || l.Running && !q.asked.Running {
+		return false
+	}
+	for _, f := range q.filters {
+		if !f.holds(f.in(l), f.value) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,78 @@
+//go:build !race
+
+package node_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"muster/node"
+)
+
+// postSoon sends a call again as long as its answer says so.
+func postSoon(ctx context.Context, n *node.Node, path, body string) string {
+	for {
+		r := must(http.NewRequestWithContext(ctx, "POST", fmt.Sprint("http://", n.APIAddr(), path),
+			strings.NewReader(body)))
+		r.Header.Set("Authorization", "Bearer "+backendKey)
+		r.Header.Set("Content-Type", "application/json")
+		r.Close = true
+		answer := must(http.DefaultClient.Do(r))
+		text := string(must(io.ReadAll(answer.Body)))
+		if answer.Body.Close(); !strings.Contains(text, `"retryable":true`) {
+			return text
+		}
+		<-time.After(100 * time.Millisecond)
+	}
+}
+
+// The list, codes and quick-joins are as before when a node has died, which has led a third of all shards.
+func TestFindingOutlivesANode(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	nodes := must(node.StartCluster(ctx, 3, node.Config{APIKey: []string{backendKey}}))
+	defer nodes.Stop()
+	post := func(path, body string, want ...string) (state struct {
+		Room  string
+		Lobby struct{ Code string }
+	}) {
+		t.Helper()
+		got := postSoon(ctx, nodes[1], path, body)
+		for _, text := range want {
+			if !strings.Contains(got, text) {
+				t.Fatalf("%s %s: %s, want %s", path, body, got, text)
+			}
+		}
+		must(0, json.Unmarshal([]byte(got), &state))
+		return state
+	}
+	const rules = `"settings":{"lobby":{"capacity":2,"code":true,"listed":true,"grace_ms":900000,"empty_ms":900000}}`
+	type kind struct{ name, room, code, quick string }
+	var kinds []kind
+	for i := range 8 {
+		k := kind{name: fmt.Sprint("game", i)}
+		made := post("/v1/rooms?user=ann", fmt.Sprintf(`{"kind":%q,"client_id":%q,%s}`, k.name, newID(), rules))
+		k.room, k.code = made.Room, made.Lobby.Code
+		k.quick = fmt.Sprintf(`{"client_id":%q,"quick":{"kind":%q,"create":{%s}}}`, newID(), k.name, rules)
+		post("/v1/lobbies/join?user=bob", k.quick, k.room)
+		kinds = append(kinds, k)
+	}
+	nodes[0].Kill()
+	for _, k := range kinds {
+		post("/v1/lobbies/join?user=bob", k.quick, k.room)
+		post("/v1/lobbies/list", fmt.Sprintf(`{"kind":%q,"full":true}`, k.name), k.room, `"total":1`)
+		others := fmt.Sprintf(`{"code":%q,"others":{"kind":%q,"full":true}}`, k.code, kinds[0].name)
+		post("/v1/lobbies/join?user=cid", others, "FULL")
+		if k != kinds[0] {
+			post("/v1/lobbies/join?user=cid", others, `"lobbies":[{"room":"`+kinds[0].room)
+		}
+	}
+	post("/v1/lobbies/list", `{"kind":"game0","sort":["size"]}`, "body.sort[0]")
+	post("/v1/lobbies/join", `{"code":"000000"}`, "name a user")
+}
