@@ -98,3 +98,23 @@ func TestGoLobbySeats(t *testing.T) {
 	good(t, anns.Quit(ctx))
 	wantDeparture(t, anns, "left")
 }
+
+func TestGoFindsLobbies(t *testing.T) {
+	ctx, n := patient(t), start(t, node.Config{})
+	ann, bob := connect(t, n, "ann", muster.Options{}), connect(t, n, "bob", muster.Options{})
+	var anns *muster.Lobby
+	for page, err := range bob.WatchLobbies(ctx, &muster.LobbyQuery{Kind: "game"}) {
+		if good(t, err); page.Total == 1 {
+			break
+		}
+		anns = must(ann.JoinLobby(ctx, &muster.Join{Quick: &muster.QuickJoin{Kind: "game", Create: &wire.NewLobby{
+			Settings: &muster.RoomSettings{Lobby: &muster.LobbySettings{Code: new(true)}},
+		}}}))
+	}
+	if page := must(bob.ListLobbies(ctx, &muster.LobbyQuery{Kind: "game"})); page.Lobbies[0].Room != anns.ID() {
+		t.Errorf("the list: %v", page)
+	}
+	coded := must(anns.Await(ctx, func(s muster.LobbyState) bool { return s.Lobby.Code != "" }))
+	wantSnapshot(t, bob, must(bob.JoinLobby(ctx, &muster.Join{Code: coded.Lobby.Code})))
+	wantSnapshot(t, ann, anns)
+}

@@ -28,6 +28,8 @@ type Error struct {
 	Users      []string // of Block, Watch and AddMembers: whom this is about; for all others it was done
 	// Data is JSON. Of CONFLICT: the room as it is; of FULL: how many wait; of ELSEWHERE: where the seat is.
 	Data string
+	// Lobbies are some to try instead, of a Join with Others.
+	Lobbies []*ListedLobby
 }
 
 func (e *Error) Error() string {
@@ -43,7 +45,7 @@ func (e *Error) Is(target error) bool {
 func refusal(e *wire.Error) *Error {
 	return &Error{
 		Code: wire.Code(e.GetCode()), Name: e.GetName(), Message: e.GetMessage(), Retryable: e.GetRetryable(),
-		RetryAfter: millis(e.GetRetryAfterMs()), Users: e.GetUsers(), Data: e.GetData(),
+		RetryAfter: millis(e.GetRetryAfterMs()), Users: e.GetUsers(), Data: e.GetData(), Lobbies: e.GetLobbies(),
 	}
 }
 

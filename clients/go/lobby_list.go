@@ -1,0 +1,70 @@
+package muster
+
+import (
+	"context"
+	"crypto/rand"
+	"iter"
+
+	"muster/clients/wire"
+)
+
+// Of the list of lobbies, in the words of the protocol. The Value of a filter is JSON.
+type (
+	LobbyQuery  = wire.LobbyList
+	LobbyFilter = wire.LobbyFilter
+	LobbyPage   = wire.LobbyPage
+	ListedLobby = wire.ListedLobby
+	QuickJoin   = wire.QuickJoin
+)
+
+func listCommand(m *LobbyQuery) *wire.Command {
+	return &wire.Command{Method: &wire.Command_LobbyList{LobbyList: m}}
+}
+
+// ListLobbies is a page of the listed lobbies of a kind. For the next one give its Next as After.
+func (c *Client) ListLobbies(ctx context.Context, q *LobbyQuery) (page *LobbyPage, err error) {
+	err = c.persist(ctx, listCommand(q), func(r *wire.Reply) { page = r.GetLobbyList() })
+	return page, err
+}
+
+// WatchLobbies gives the first page, and again whenever it has changed, at most once a second and across reconnects. A
+// slow reader gets the latest. It ends with an error: that of ctx, of the client, or the refusal of the query.
+func (c *Client) WatchLobbies(ctx context.Context, q *LobbyQuery) iter.Seq2[*LobbyPage, error] {
+	return func(yield func(*LobbyPage, error) bool) {
+		q := overlay(new(LobbyQuery), q)
+		q.Watch = rand.Text()
+		pages := make(latest[*LobbyPage], 1)
+		defer c.send(listCommand(&LobbyQuery{Watch: q.Watch, End: true}))
+		defer c.listen(func(p *wire.Push) {
+			if p.Lobbies.GetWatch() == q.Watch {
+				pages.put(p.Lobbies)
+			}
+		})()
+		lost, err := c.watchLobbies(ctx, q, pages)
+		for page := (*LobbyPage)(nil); err == nil; {
+			if page, err = pages.next(ctx, c, lost, nil); page != nil && !yield(page, nil) {
+				return
+			}
+			if page == nil && err == nil {
+				lost, err = c.watchLobbies(ctx, q, pages)
+			}
+		}
+		yield(nil, err)
+	}
+}
+
+// watchLobbies begins a watch, which lasts until lost is closed. Its answer is put in order with the pushes.
+func (c *Client) watchLobbies(
+	ctx context.Context, q *LobbyQuery, pages latest[*LobbyPage],
+) (lost <-chan struct{}, _ error) {
+	s, err := c.live(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return c.gone(s), c.retry(ctx, func(ctx context.Context) error {
+		return c.call(ctx, listCommand(q), func(r *wire.Reply) bool {
+			pages.put(r.GetLobbyList())
+			return true
+		})
+	})
+}
