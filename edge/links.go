@@ -158,6 +158,9 @@ func (h *hub) note(u *local, term uint64, v *link.SelfView) (news bool) {
 	if v.View != nil && v.Everyone&uint32(presence.FieldState) != 0 && !v.Invisible {
 		u.shown.state = v.View.State
 	}
+	if u.invisible && !hid {
+		h.flush() // watchers before rooms, as after a goodbye
+	}
 	if was.state != u.shown.state || was.sight != v.Sight || v.Sight != 0 && was.term != term || hid != u.invisible {
 		h.relay(u)
 	}

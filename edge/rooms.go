@@ -331,7 +331,10 @@ func (h *hub) leaveAfterGoodbye(s *socket) {
 	if s.session.rare == nil || len(s.session.rare.rooms) == 0 {
 		return
 	}
-	call := h.expect(s.user.shard, short, func(*link.Down) { h.leaveRooms(s, link.Cause_BYE) })
+	call := h.expect(s.user.shard, short, func(*link.Down) {
+		h.flush() // else the hub of a room may be quicker than this one
+		h.leaveRooms(s, link.Cause_BYE)
+	})
 	act := &link.Act{Call: call, App: s.user.key.App, User: s.user.key.User, What: &link.Act_EndClaim{}}
 	if !h.up(s.user.shard, &link.Up{Body: &link.Up_Act{Act: act}}) {
 		h.answered(call, nil)

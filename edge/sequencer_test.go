@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -214,7 +215,7 @@ func TestQueueBounds(t *testing.T) {
 	n, tail := 0, []byte(nil)
 	a.SetReadDeadline(time.Now().Add(5 * time.Second))
 	buf := make([]byte, 4096)
-	for !s.out.idle() || n == 0 {
+	for !bytes.HasSuffix(tail, closeFrame(wire.CloseSlow)) {
 		k, err := a.Read(buf)
 		if err != nil {
 			break
