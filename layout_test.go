@@ -23,6 +23,10 @@ type rule struct {
 }
 
 var rules = map[string]rule{
+	"actors/match": {
+		module:     []string{"actors/core", "actors/chat", "actors/lobby", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	"actors/directory": {
 		module:     []string{"actors/core", "actors/directory", "actors/link", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},

@@ -70,6 +70,8 @@ func (s *shardActor) ask(e presence.Edge, a *link.Ask, now time.Time) {
 		s.askLobby(answer, presence.Key{App: a.GetApp(), User: w.Lobby}, now)
 	case *link.Ask_Consent:
 		s.askConsent(answer, a.GetApp(), w.Consent, now)
+	case *link.Ask_Party:
+		s.askParty(answer, a.GetApp(), w.Party)
 	case *link.Ask_Viewers:
 		s.askViewers(answer, presence.Key{App: a.GetApp(), User: w.Viewers}, now)
 	case *link.Ask_Events:

@@ -83,6 +83,7 @@ func (s *shardActor) encodeErased(p *proposal, k presence.Key, messages bool, no
 	}
 	s.forgetRooms(p, k, messages, now)
 	s.forgetPushes(p, k)
+	s.forgetSeats(p, k, now)
 	records, _, err := s.load(k)
 	s.must(err)
 	for _, key := range row.Expiries(k, records) {

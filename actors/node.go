@@ -15,6 +15,7 @@ import (
 
 	"muster/actors/chat"
 	"muster/actors/link"
+	"muster/actors/match"
 	"muster/actors/presence"
 	"muster/actors/room"
 	"muster/actors/row"
@@ -30,6 +31,8 @@ type Config struct {
 
 	// RoomDefaults are the settings that rooms which last are made with, by their kind.
 	RoomDefaults map[string]*wire.RoomSettings
+	// Pools are the rules of matchmaking, by name.
+	Pools map[string]*match.Pool
 	// RoomEvents are the kinds of such rooms whose entries are events; "*": all.
 	RoomEvents []string
 	// Push has those who are away be told of messages, by events.
@@ -262,6 +265,8 @@ type Stats struct {
 	PagesMade          atomic.Uint64 // of lists; equal queries share one
 	QuickRefused       atomic.Uint64 // quick-joins that a lobby has sent on
 	CodesLimited       atomic.Uint64 // codes that were not looked up, after too many wrong ones
+
+	Tickets [len(TicketChanges)]atomic.Uint64
 
 	ReadBackIn    [len(ReadBackBuckets) + 1]atomic.Uint64 // passivated users read back and activated, by how long it took
 	ReadBackNanos atomic.Uint64                           // sum of it

@@ -12,6 +12,7 @@ import (
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/match"
 	"muster/actors/row"
 	"muster/clients/wire"
 )
@@ -30,6 +31,8 @@ var ownKinds = map[string]ownKind{
 	chat.PusherKind: {link.KindUser, chat.RestorePusher},
 	chat.TokenKind:  {link.KindUser, chat.RestoreToken},
 	chat.CodeKind:   {link.KindRoom, chat.RestoreCode},
+	chat.SeatsKind:  {link.KindUser, match.RestoreSeats},
+	chat.QueueKind:  {link.KindRoom, match.RestoreQueue},
 }
 
 // placeOf says by whose shard an actor of a kind is found.
@@ -79,6 +82,7 @@ func (s *shardActor) toOwn(m *link.Up, act *link.Act, now time.Time) {
 		of = core.Actor{Kind: chat.ListKind, Key: core.Key{App: act.GetApp(), User: act.GetUser()}}
 	}
 	in, ok := ownCommand(act)
+	of.Kind = cmp.Or(matchKind(in.Wire), of.Kind)
 	if !ok || !s.holds(of.Key, ownKinds[of.Kind].place) {
 		s.node.stats.Malformed.Add(1)
 		s.refuseAct(m, core.BadRequest, "no such command or room in this shard")
@@ -104,6 +108,7 @@ func (s *shardActor) tellOwn(of core.Actor, in *chat.Input, m *link.Up, now time
 		return
 	}
 	if a := s.ownFor(of, now); a != nil {
+		in.Defaults = s.node.cfg.RoomDefaults[wire.KindOf(of.User)]
 		a.PostUserMessage(&ownInput{*in, m})
 	}
 }
@@ -128,6 +133,7 @@ func toldInput(t *link.Transfer) *chat.Input {
 func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 	in = chat.Input{User: act.GetUser(), Backend: act.GetSession() == "", Wire: &wire.Command{}}
 	in.Unwilling, in.Friends, in.Pages = act.GetUnwilling(), act.GetFriends(), int(act.GetPages())
+	in.Attributes, in.Party = act.GetAttributes(), companions(act)
 	if proto.Unmarshal(act.GetCommand(), in.Wire) != nil {
 		return in, false
 	}
@@ -157,7 +163,7 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 func changes(c *wire.Command) bool {
 	switch c.Method.(type) {
 	case *wire.Command_History, *wire.Command_RoomGet, *wire.Command_RoomMembers, *wire.Command_Conversations,
-		*wire.Command_Cast, *wire.Command_Receipts, *wire.Command_Ack:
+		*wire.Command_Cast, *wire.Command_Receipts, *wire.Command_Ack, *wire.Command_LobbyMine:
 		return false
 	case *wire.Command_Read:
 		return c.GetRead().Offset != 0
@@ -194,6 +200,9 @@ func (s *shardActor) ownFor(of core.Actor, now time.Time) *activation {
 		return a
 	}
 	restored := ownKinds[of.Kind].restore(of.User, ownRows{s, of}, s.generation)
+	if q, ok := restored.(*match.Queue); ok {
+		q.Follow(s.node.cfg.Pools)
+	}
 	s.follows.forgetState(of)
 	return s.start(of.Key, &ownActor{restored, of.Kind})
 }
@@ -246,6 +255,10 @@ func (s *shardActor) resume(a *activation) {
 	list := s.waiting[a.name()]
 	delete(s.waiting, a.name())
 	for _, w := range list {
+		if r, ok := a.own().Actor.(*chat.Room); ok && r.Pends(&w.in) {
+			s.waiting[a.name()] = append(s.waiting[a.name()], w)
+			continue
+		}
 		w.in.Waited = true
 		a.PostUserMessage(w.ownInput)
 	}
@@ -269,7 +282,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 	e := &effects{narrowed: out.Narrowed, listing: out.Listing, lowered: out.Lowered}
 	if out.Alone != nil { // first: it may say more than the others are told
 		user := cmp.Or(m.in.User, m.in.From)
-		if a.kind() == chat.ListKind {
+		if placeOf(a.kind()) == link.KindUser {
 			user = a.key.User
 		}
 		e.said = append(e.said, said(a, user, out.Alone))
@@ -332,6 +345,7 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 	}
 	s.proposeLetters(p, a.name(), out.Letters, now)
 	s.proposeRoomEvents(p, a.key, out.Said)
+	s.proposeTickets(p, a.key, out.Tickets, now)
 	s.proposePushes(p, a.key, out.Pushes, now)
 	s.showUncommitted(p, 0)
 	u.queue.proposed, p.users = append(u.queue.proposed, u), append(p.users, u)

@@ -17,9 +17,12 @@ import (
 
 // The event of an entry is stored with it, as the room and the offset alone.
 
+func (n *Node) hasEvents(kind string) bool {
+	return slices.Contains(n.cfg.RoomEvents, "*") || slices.Contains(n.cfg.RoomEvents, kind)
+}
+
 func (s *shardActor) proposeRoomEvents(p *proposal, room core.Key, said []*wire.RoomMessage) {
-	kinds := s.node.cfg.RoomEvents
-	if !slices.Contains(kinds, "*") && !slices.Contains(kinds, wire.KindOf(room.User)) {
+	if !s.node.hasEvents(wire.KindOf(room.User)) {
 		return
 	}
 	for _, m := range said {

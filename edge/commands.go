@@ -202,6 +202,9 @@ type questions struct {
 func (s *socket) asker() request.Caller {
 	from := s.caller()
 	from.Session, from.Conn, from.Invisible = s.session.id, s.conn, s.user.invisible
+	if x := s.session.rare; x != nil {
+		from.Attributes = x.attributes
+	}
 	return from
 }
 

@@ -223,6 +223,9 @@ func (s *socket) own(claims *auth.Claims) {
 	if claims.Guest.Milliseconds() != s.session.guestMs() {
 		s.session.extra().guest = claims.Guest
 	}
+	if claims.Attributes != nil || s.session.rare != nil {
+		s.session.extra().attributes = string(claims.Attributes)
+	}
 	s.session.iat = 0
 	if !claims.Issued.IsZero() {
 		s.session.iat = claims.Issued.Unix()

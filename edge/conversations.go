@@ -122,6 +122,8 @@ func (h *hub) listSaid(m *link.RoomSaid, push *wire.Push) {
 	}
 	for _, s := range h.edge.sessionsOf(presence.Key{App: m.App, User: m.User}) {
 		switch {
+		case push.Ticket != nil && s.confined() == nil && s.phase() < closing:
+			s.push(push)
 		case !s.has(isConversing) || s.phase() >= closing || !s.confined().Has(room):
 		case m.Joined != "":
 			h.pass(h.roomHub(s, room), &following{s: s, rooms: []string{room}})

@@ -98,12 +98,13 @@ type session struct {
 
 // rare is what few sessions have.
 type rare struct {
-	rooms  []roomSeat
-	typing []typist
-	claims []ownClaim
-	read   *reading        // nil: the device does not read its user's outbox
-	guest  time.Duration   // as the token says
-	held   []*wire.Command // that wait, behind the first: see questions.hold and hub.watchDone
+	rooms      []roomSeat
+	typing     []typist
+	claims     []ownClaim
+	read       *reading        // nil: the device does not read its user's outbox
+	guest      time.Duration   // as the token says
+	attributes string          // so are these
+	held       []*wire.Command // that wait, behind the first: see questions.hold and hub.watchDone
 }
 
 // unsaid stands for the last input of a user while it is not known: see hub.resumeIdle.

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"muster/actors/match"
 	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/listen"
@@ -33,7 +34,11 @@ func (c *Config) Check() error {
 			return fmt.Errorf("%s: %q is not an address; write host:port, such as 127.0.0.1:8000", a.name, a.addr)
 		}
 	}
-	if _, err := request.RoomDefaults(c.RoomDefaults); err != nil {
+	kinds, err := request.RoomDefaults(c.RoomDefaults)
+	if err != nil {
+		return err
+	}
+	if _, err := match.Pools(c.Pools, kinds); err != nil {
 		return err
 	}
 	if err := c.checkCluster(); err != nil {

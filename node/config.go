@@ -47,6 +47,7 @@ type Config struct {
 	Audience     string   `name:"audience" default:"" help:"aud that client tokens must carry"`
 	ClientRooms  bool     `name:"client-rooms" default:"false" help:"client tokens without caps may make rooms that last and write there, as with --dev; else only those that name send, room.create and so on"`
 	RoomDefaults []string `name:"room-defaults" default:"" help:"settings that rooms which last are made with, by kind, such as support:history=since_join"`
+	Pools        []string `name:"pools" default:"" help:"rules of matchmaking, by pool, such as duel:max=2"`
 	Origin       []string `name:"origin" default:"" help:"origins that browsers may connect from, such as https://app.example; * within a host name allowed"`
 
 	TLSCert      string   `name:"tls-cert" default:"" path:"true" help:"certificate for clients, PEM; read again when it changes"`

@@ -18,6 +18,12 @@ func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
 	counter(chat.LobbyForgotten, "lobbies_forgotten", "Ended lobbies, not conversations, whose last row has gone.", nil)
 	counter(chat.LobbyFull, "lobby_full", "Commands for which a lobby had too few free seats.", nil)
 	counter(chat.LobbyBusy, "lobby_busy", "Joins refused because too many waited for one lobby.", nil)
+	for i, change := range actors.TicketChanges {
+		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "muster_tickets_total", Help: "Tickets that began to wait, were matched, or ended and why.",
+			ConstLabels: prometheus.Labels{"change": change},
+		}, func() float64 { return float64(stats.Tickets[i].Load()) }))
+	}
 	for c, invariant := range map[chat.Count]string{
 		chat.BrokenCapacity: "capacity", chat.BrokenMembers: "members", chat.BrokenOwners: "owners",
 	} {

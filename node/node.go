@@ -15,6 +15,7 @@ import (
 
 	"muster/actors"
 	"muster/actors/link"
+	"muster/actors/match"
 	"muster/actors/presence"
 	"muster/actors/room"
 	"muster/clients/wire"
@@ -223,6 +224,9 @@ func (n *Node) startCore() error {
 		cfg.Route, cfg.Alive, cfg.Others = n.members.Route, n.members.Alive, n.members.Others
 	}
 	if cfg.RoomDefaults, err = request.RoomDefaults(n.cfg.RoomDefaults); err != nil {
+		return err
+	}
+	if cfg.Pools, err = match.Pools(n.cfg.Pools, cfg.RoomDefaults); err != nil {
 		return err
 	}
 	if n.audience != nil {

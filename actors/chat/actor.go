@@ -38,6 +38,9 @@ type Input struct {
 	Reach     *Reach             // of a pusher's user
 	Random    uint64             // nobody can guess it
 
+	Party      []Companion // of the party that the command names
+	Attributes string      // of User, as its token says them
+
 	From    string // who tells
 	Told    *Told
 	Refused *Tell // what another actor has not taken
@@ -76,6 +79,7 @@ type Output struct {
 	Letters []Letter // are made durable with Puts
 	Index   []Naming // so is this
 	Counts  []Count
+	Tickets []*wire.Ticket // that have changed, for events and counters
 
 	Withheld bool     // not all may see Said: they have to read the log instead
 	Narrowed bool     // anybody who is there may not be admitted any more, …
@@ -83,6 +87,11 @@ type Output struct {
 
 	Wait  bool // nothing more was done: give the input again when the actor has been told something
 	Again bool // of what was told a part is done: it has to be told again
+}
+
+// Tell adds one for an actor of the same application.
+func (o *Output) Tell(kind, id string, what *Told) {
+	o.Tells = append(o.Tells, Tell{core.Actor{Kind: kind, Key: core.Key{User: id}}, what})
 }
 
 // Awaits reports that the answer waits until other actors have taken what they are told. Pushers have no say in it.
@@ -122,3 +131,9 @@ func (i *idle) Deadline() (time.Time, bool) { return i.last.Add(stay), true }
 
 // Idle implements Actor.
 func (i *idle) Idle(now time.Time) bool { return now.Sub(i.last) >= stay }
+
+// Stay is idle for the actors of other packages.
+type Stay struct{ idle }
+
+// Use notes an input.
+func (s *Stay) Use(now time.Time, in *Input) { s.use(now, in) }

@@ -12,6 +12,7 @@ package chat
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	lobby "muster/actors/lobby"
 	wire "muster/clients/wire"
 	reflect "reflect"
 	sync "sync"
@@ -326,6 +327,7 @@ type Member struct {
 	Newest        []byte                 `protobuf:"bytes,20,opt,name=newest,proto3" json:"newest,omitempty"`                              // the greatest client id that it has used: a greater one need not be looked up
 	Number        uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"`                             // stands for it where an erasure would not find its name; 0: none yet
 	Told          uint64                 `protobuf:"varint,22,opt,name=told,proto3" json:"told,omitempty"`                                 // the last message that its pusher knows to be unread
+	Attributes    string                 `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                      // in a lobby: what its token said when it joined, for a ticket of all
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -505,6 +507,13 @@ func (x *Member) GetTold() uint64 {
 		return x.Told
 	}
 	return 0
+}
+
+func (x *Member) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
 }
 
 // Entry is an entry of the log. Its room and offset are those of its row.
@@ -770,6 +779,11 @@ type Told struct {
 	//	*Told_Code
 	//	*Told_Granted
 	//	*Told_Joinable
+	//	*Told_Hold
+	//	*Told_Verdict
+	//	*Told_Match
+	//	*Told_MatchNews
+	//	*Told_Went
 	What          isTold_What `protobuf_oneof:"what"`
 	Other         string      `protobuf:"bytes,4,opt,name=other,proto3" json:"other,omitempty"`    // with member: whom the user shares the room with, if it is a room of two
 	Bodies        bool        `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"` // with erased: and all that I have said
@@ -914,6 +928,51 @@ func (x *Told) GetJoinable() bool {
 	return false
 }
 
+func (x *Told) GetHold() *lobby.Holding {
+	if x != nil {
+		if x, ok := x.What.(*Told_Hold); ok {
+			return x.Hold
+		}
+	}
+	return nil
+}
+
+func (x *Told) GetVerdict() *lobby.Verdict {
+	if x != nil {
+		if x, ok := x.What.(*Told_Verdict); ok {
+			return x.Verdict
+		}
+	}
+	return nil
+}
+
+func (x *Told) GetMatch() *lobby.Match {
+	if x != nil {
+		if x, ok := x.What.(*Told_Match); ok {
+			return x.Match
+		}
+	}
+	return nil
+}
+
+func (x *Told) GetMatchNews() *lobby.MatchNews {
+	if x != nil {
+		if x, ok := x.What.(*Told_MatchNews); ok {
+			return x.MatchNews
+		}
+	}
+	return nil
+}
+
+func (x *Told) GetWent() bool {
+	if x != nil {
+		if x, ok := x.What.(*Told_Went); ok {
+			return x.Went
+		}
+	}
+	return false
+}
+
 func (x *Told) GetOther() string {
 	if x != nil {
 		return x.Other
@@ -983,6 +1042,26 @@ type Told_Joinable struct {
 	Joinable bool `protobuf:"varint,52,opt,name=joinable,proto3,oneof"` // a lobby, to a member: others can join you here, or no longer
 }
 
+type Told_Hold struct {
+	Hold *lobby.Holding `protobuf:"bytes,60,opt,name=hold,proto3,oneof"` // a lobby or a queue, to a user's seats
+}
+
+type Told_Verdict struct {
+	Verdict *lobby.Verdict `protobuf:"bytes,61,opt,name=verdict,proto3,oneof"` // and back
+}
+
+type Told_Match struct {
+	Match *lobby.Match `protobuf:"bytes,62,opt,name=match,proto3,oneof"` // a queue, to a room that is not made yet
+}
+
+type Told_MatchNews struct {
+	MatchNews *lobby.MatchNews `protobuf:"bytes,63,opt,name=match_news,json=matchNews,proto3,oneof"` // and back; from the queue: these have declined
+}
+
+type Told_Went struct {
+	Went bool `protobuf:"varint,64,opt,name=went,proto3,oneof"` // a lobby, to a party: you have joined me
+}
+
 func (*Told_Member) isTold_What() {}
 
 func (*Told_Blocks) isTold_What() {}
@@ -1004,6 +1083,16 @@ func (*Told_Code) isTold_What() {}
 func (*Told_Granted) isTold_What() {}
 
 func (*Told_Joinable) isTold_What() {}
+
+func (*Told_Hold) isTold_What() {}
+
+func (*Told_Verdict) isTold_What() {}
+
+func (*Told_Match) isTold_What() {}
+
+func (*Told_MatchNews) isTold_What() {}
+
+func (*Told_Went) isTold_What() {}
 
 // CodeHolder says whose a code is.
 type CodeHolder struct {
@@ -1403,7 +1492,7 @@ var File_actors_chat_chat_proto protoreflect.FileDescriptor
 
 const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x16actors/chat/push.proto\x1a\x19clients/wire/muster.proto\"\x96\x06\n" +
+	"\x16actors/chat/chat.proto\x12\vmuster.chat\x1a\x16actors/chat/push.proto\x1a\x18actors/lobby/claim.proto\x1a\x19clients/wire/muster.proto\"\x96\x06\n" +
 	"\x04Head\x12\x12\n" +
 	"\x04made\x18\x01 \x01(\x03R\x04made\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x14\n" +
@@ -1439,7 +1528,7 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\"\xfe\x03\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\"\x9e\x04\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x12\n" +
@@ -1464,7 +1553,10 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x16\n" +
 	"\x06newest\x18\x14 \x01(\fR\x06newest\x12\x16\n" +
 	"\x06number\x18\x15 \x01(\rR\x06number\x12\x12\n" +
-	"\x04told\x18\x16 \x01(\x04R\x04told\"\x8d\x02\n" +
+	"\x04told\x18\x16 \x01(\x04R\x04told\x12\x1e\n" +
+	"\n" +
+	"attributes\x18< \x01(\tR\n" +
+	"attributes\"\x8d\x02\n" +
 	"\x05Entry\x12*\n" +
 	"\x04said\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\x04said\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\x12\x10\n" +
@@ -1486,7 +1578,7 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"turnedAway\"Y\n" +
 	"\x04Kept\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12;\n" +
-	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\xa7\x03\n" +
+	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\"\x84\x05\n" +
 	"\x04Told\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -1499,7 +1591,13 @@ const file_actors_chat_chat_proto_rawDesc = "" +
 	"\x05holds\x18\v \x01(\x03H\x00R\x05holds\x12\x14\n" +
 	"\x04code\x182 \x01(\bH\x00R\x04code\x12\x1a\n" +
 	"\agranted\x183 \x01(\bH\x00R\agranted\x12\x1c\n" +
-	"\bjoinable\x184 \x01(\bH\x00R\bjoinable\x12\x14\n" +
+	"\bjoinable\x184 \x01(\bH\x00R\bjoinable\x12+\n" +
+	"\x04hold\x18< \x01(\v2\x15.muster.lobby.HoldingH\x00R\x04hold\x121\n" +
+	"\averdict\x18= \x01(\v2\x15.muster.lobby.VerdictH\x00R\averdict\x12+\n" +
+	"\x05match\x18> \x01(\v2\x13.muster.lobby.MatchH\x00R\x05match\x128\n" +
+	"\n" +
+	"match_news\x18? \x01(\v2\x17.muster.lobby.MatchNewsH\x00R\tmatchNews\x12\x14\n" +
+	"\x04went\x18@ \x01(\bH\x00R\x04went\x12\x14\n" +
 	"\x05other\x18\x04 \x01(\tR\x05other\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
 	"\x05ended\x18\x06 \x01(\bR\x05endedB\x06\n" +
@@ -1561,7 +1659,11 @@ var file_actors_chat_chat_proto_goTypes = []any{
 	(*wire.RoomMessage)(nil),          // 14: muster.v1.RoomMessage
 	(*wire.ConversationSettings)(nil), // 15: muster.v1.ConversationSettings
 	(*Unread)(nil),                    // 16: muster.chat.Unread
-	(*wire.ScheduledMessage)(nil),     // 17: muster.v1.ScheduledMessage
+	(*lobby.Holding)(nil),             // 17: muster.lobby.Holding
+	(*lobby.Verdict)(nil),             // 18: muster.lobby.Verdict
+	(*lobby.Match)(nil),               // 19: muster.lobby.Match
+	(*lobby.MatchNews)(nil),           // 20: muster.lobby.MatchNews
+	(*wire.ScheduledMessage)(nil),     // 21: muster.v1.ScheduledMessage
 }
 var file_actors_chat_chat_proto_depIdxs = []int32{
 	8,  // 0: muster.chat.Head.growing:type_name -> muster.chat.Growing
@@ -1572,13 +1674,17 @@ var file_actors_chat_chat_proto_depIdxs = []int32{
 	12, // 5: muster.chat.Told.due:type_name -> muster.chat.Later
 	12, // 6: muster.chat.Told.failed:type_name -> muster.chat.Later
 	16, // 7: muster.chat.Told.unread:type_name -> muster.chat.Unread
-	11, // 8: muster.chat.Marks.marks:type_name -> muster.chat.Mark
-	17, // 9: muster.chat.Later.message:type_name -> muster.v1.ScheduledMessage
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	17, // 8: muster.chat.Told.hold:type_name -> muster.lobby.Holding
+	18, // 9: muster.chat.Told.verdict:type_name -> muster.lobby.Verdict
+	19, // 10: muster.chat.Told.match:type_name -> muster.lobby.Match
+	20, // 11: muster.chat.Told.match_news:type_name -> muster.lobby.MatchNews
+	11, // 12: muster.chat.Marks.marks:type_name -> muster.chat.Mark
+	21, // 13: muster.chat.Later.message:type_name -> muster.v1.ScheduledMessage
+	14, // [14:14] is the sub-list for method output_type
+	14, // [14:14] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_chat_proto_init() }
@@ -1599,6 +1705,11 @@ func file_actors_chat_chat_proto_init() {
 		(*Told_Code)(nil),
 		(*Told_Granted)(nil),
 		(*Told_Joinable)(nil),
+		(*Told_Hold)(nil),
+		(*Told_Verdict)(nil),
+		(*Told_Match)(nil),
+		(*Told_MatchNews)(nil),
+		(*Told_Went)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

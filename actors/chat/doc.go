@@ -51,5 +51,8 @@
 //	lobby_explain.go        what operators see of a lobby
 //	lobby_finding.go        what is held of a lobby elsewhere, for those who look for it
 //	code.go                 whose a code is
+//	lobby_claim.go          seats in an exclusive group
+//	lobby_party.go          a lobby that goes to another as one
+//	lobby_match.go          a lobby that a queue has made
 //	rows.go, chat.proto     what is stored
 package chat

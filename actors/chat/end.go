@@ -43,6 +43,7 @@ func (s *step) close() {
 		s.put(tailRow(g.Offset), nil)
 	}
 	if l := s.seats(); l != nil {
+		s.breakMatch()
 		s.out.Puts = append(s.out.Puts, l.End()...)
 	}
 	s.empty()

@@ -23,7 +23,9 @@ func (s *step) join() (r Reply) {
 		return s.unknown()
 	case s.two():
 		return fixed()
-	case me.role() != NoRole:
+	case s.in.Party != nil && s.seats() == nil:
+		return refuse(core.BadRequest, "room.join.party: the room %s is no lobby", s.id)
+	case me.role() != NoRole && s.in.Party == nil:
 		r = s.keepData(s.in.Wire.GetRoomJoin().GetData())
 	case !s.in.Backend && me.BannedUntil > s.now && s.seats() != nil:
 		return refuse(core.Banned, "banned from the lobby")

@@ -50,6 +50,9 @@ func (s *step) take(wants []lobby.Want) Reply {
 	if len(wants) > takeAtOnce {
 		return refuse(core.Limit, "a lobby takes at most %d members in one command", takeAtOnce)
 	}
+	if s.settings.Lobby.Group != "" {
+		return s.claim(wants)
+	}
 	return s.refusal(s.seats().Take(wants))
 }
 
@@ -117,6 +120,9 @@ func (s *step) allowsLobby(m *wire.LobbySettings) Reply {
 		return refuse(core.BadRequest, "room.set.settings.lobby: a room is a lobby from its start, or never")
 	case m.Conversation != nil && *m.Conversation == s.head.Brief:
 		return refuse(core.BadRequest, "room.set.settings.lobby.conversation: it stays as it was made")
+	}
+	if r := allowsGroup(m, s.settings.Lobby); r.Code != core.OK {
+		return r
 	}
 	return refusal(s.seats().Allows(m))
 }

@@ -58,7 +58,9 @@ func (s *step) firstSeats(m *wire.RoomCreate, others []string) Reply {
 	if s.in.User != "" {
 		wants = slices.Insert(wants, 0, lobby.Want{User: s.in.User, Type: m.Type})
 	}
-	switch {
+	switch group := allowsGroup(m.Settings.GetLobby(), s.in.Defaults.GetLobby()); {
+	case !s.in.Backend && group.Code != core.OK:
+		return group
 	case !s.in.Backend && s.head.Brief == s.in.Defaults.GetLobby().GetConversation():
 		return refuse(core.Denied, "room.create.settings.lobby.conversation: only the application says so")
 	case !s.in.Backend && s.in.Defaults.GetLobby() != nil && s.seats().Assigned(m.Type):
@@ -71,6 +73,9 @@ func (s *step) firstSeats(m *wire.RoomCreate, others []string) Reply {
 
 // takeSeat gives the caller a seat, or a place in line.
 func (s *step) takeSeat(m *wire.RoomJoin) Reply {
+	if m.Party != "" {
+		return s.takeSeats(m)
+	}
 	l := s.seats()
 	want, refused := l.Wish(s.in.User, m, s.in.Backend)
 	if refused.Code != core.OK {

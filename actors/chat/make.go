@@ -31,6 +31,9 @@ func (s *step) create(m *wire.RoomCreate) Reply {
 		*s.out = Output{}
 		return refused
 	}
+	if s.out.Wait { // their seats are pending
+		owner, others = nil, nil
+	}
 	members, status := s.withSeats(append(s.become(owner, Owner, 0), s.become(others, Ordinary, 0)...))
 	s.add(&wire.RoomMessage{Members: members, Lobby: status}, &Member{})
 	s.countLobby(LobbyMade)

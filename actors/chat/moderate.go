@@ -46,7 +46,7 @@ func (s *step) addMembers(m *wire.RoomAdd) Reply {
 	}
 	others = s.newcomers(m.Users)
 	fit := others[:min(len(others), s.vacant())]
-	if over := s.admit(fit); over.Code != core.OK {
+	if over := s.admit(fit); over.Code != core.OK || s.out.Wait {
 		return over
 	}
 	users = slices.DeleteFunc(users, func(user string) bool {

@@ -23,6 +23,7 @@ type Room struct {
 	marksAt  int64              // when that was done last
 	lobby    *lobby.Lobby       // nil: it is none, or not read yet
 	outside  *outside           // nil: not worked out yet
+	refusals Refusals
 	idle
 }
 
@@ -69,11 +70,15 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 		s.due()
 	case in.Told != nil:
 		out.Reply = s.told()
+	case s.undecided():
 	case in.ID != ID{} && wire.WrittenBy(in.Wire) == nil && in.Wire.GetRoomCreate() == nil:
 		out.Reply = s.once()
 	default:
 		out.Reply = s.command()
 	}
+	s.keepAttributes()
+	s.followMatch()
+	s.followClaims()
 	s.keepCode()
 	s.logSeats()
 	s.tellOutside(was)

@@ -8,6 +8,8 @@ const (
 	ListKind   = "conversations"
 	PusherKind = "pushes"
 	TokenKind  = "token"
+	SeatsKind  = "seats" // this and the next are in package match
+	QueueKind  = "queue"
 )
 
 // Kinds of rows: those with a capital letter are numbered.

@@ -9,7 +9,7 @@ func (s *step) told() Reply {
 	if l := s.in.Told.GetDue(); l != nil {
 		return s.sendLater(l)
 	}
-	if !s.made() {
+	if s.toldLobby() || !s.made() {
 		return Reply{}
 	}
 	switch w := s.in.Told.What.(type) {

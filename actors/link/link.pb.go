@@ -1733,18 +1733,20 @@ type Act struct {
 	//	*Act_Import
 	//	*Act_Regraph
 	//	*Act_Command
-	What          isAct_What `protobuf_oneof:"what"`
-	Id            []byte     `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`               // of command: its client_id, 16 bytes
-	List          bool       `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`          // command is for the user's list of conversations
-	Room          string     `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`           // command is for this room that lasts; user is who asks, "": the application
-	Naming        []string   `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`       // with erase: who else must forget the user, …
-	Messages      bool       `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`  // … and what it has said in rooms goes, too
-	Unwilling     []string   `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"` // with room: whom command must not make members, as their shards have said, …
-	Friends       []string   `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`     // … and who has approved user as a contact
-	Pages         uint32     `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`        // with room: the answer is one of so many pages in a frame
-	Viewers       *Viewers   `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`     // with room: who may see the receipts of user; absent: not known
-	Body          string     `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`           // what the application's check has put in the place of that of command, …
-	Preview       string     `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`     // … and of this
+	What          isAct_What   `protobuf_oneof:"what"`
+	Id            []byte       `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                 // of command: its client_id, 16 bytes
+	List          bool         `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`            // command is for the user's list of conversations
+	Room          string       `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`             // command is for this room that lasts; user is who asks, "": the application
+	Naming        []string     `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`         // with erase: who else must forget the user, …
+	Messages      bool         `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`    // … and what it has said in rooms goes, too
+	Unwilling     []string     `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"`   // with room: whom command must not make members, as their shards have said, …
+	Friends       []string     `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`       // … and who has approved user as a contact
+	Pages         uint32       `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`          // with room: the answer is one of so many pages in a frame
+	Viewers       *Viewers     `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`       // with room: who may see the receipts of user; absent: not known
+	Body          string       `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`             // what the application's check has put in the place of that of command, …
+	Preview       string       `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`       // … and of this
+	Attributes    string       `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"` // of user, as its token says them
+	Party         []*Companion `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`           // who is in the party that command names, as its shard has said
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2040,6 +2042,20 @@ func (x *Act) GetPreview() string {
 		return x.Preview
 	}
 	return ""
+}
+
+func (x *Act) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *Act) GetParty() []*Companion {
+	if x != nil {
+		return x.Party
+	}
+	return nil
 }
 
 type isAct_What interface {
@@ -7258,6 +7274,7 @@ type Ask struct {
 	//	*Ask_Erased
 	//	*Ask_Lobby
 	//	*Ask_Find
+	//	*Ask_Party
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7465,6 +7482,15 @@ func (x *Ask) GetFind() *Find {
 	return nil
 }
 
+func (x *Ask) GetParty() *Party {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Party); ok {
+			return x.Party
+		}
+	}
+	return nil
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -7533,6 +7559,10 @@ type Ask_Find struct {
 	Find *Find `protobuf:"bytes,40,opt,name=find,proto3,oneof"`
 }
 
+type Ask_Party struct {
+	Party *Party `protobuf:"bytes,60,opt,name=party,proto3,oneof"`
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -7564,6 +7594,8 @@ func (*Ask_Erased) isAsk_What() {}
 func (*Ask_Lobby) isAsk_What() {}
 
 func (*Ask_Find) isAsk_What() {}
+
+func (*Ask_Party) isAsk_What() {}
 
 // Erased has the lobbies of a shard forget a user, whose own shard does not know of them.
 type Erased struct {
@@ -7837,6 +7869,119 @@ func (x *Consent) GetFriends() bool {
 	return false
 }
 
+// Party asks who is in a lobby that a user wants to take along.
+type Party struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Backend       bool                   `protobuf:"varint,3,opt,name=backend,proto3" json:"backend,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Party) Reset() {
+	*x = Party{}
+	mi := &file_actors_link_link_proto_msgTypes[75]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Party) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Party) ProtoMessage() {}
+
+func (x *Party) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[75]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Party.ProtoReflect.Descriptor instead.
+func (*Party) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+}
+
+func (x *Party) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Party) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Party) GetBackend() bool {
+	if x != nil {
+		return x.Backend
+	}
+	return false
+}
+
+type Companion struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Attributes    string                 `protobuf:"bytes,2,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Companion) Reset() {
+	*x = Companion{}
+	mi := &file_actors_link_link_proto_msgTypes[76]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Companion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Companion) ProtoMessage() {}
+
+func (x *Companion) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[76]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Companion.ProtoReflect.Descriptor instead.
+func (*Companion) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+}
+
+func (x *Companion) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Companion) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
 // Naming asks who names a user that has not been told so: as contact, in rules, grants, or waiting for it. Answered with contacts.
 type Naming struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7848,7 +7993,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7860,7 +8005,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7873,7 +8018,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Naming) GetUser() string {
@@ -7902,7 +8047,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7914,7 +8059,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7927,7 +8072,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -7962,7 +8107,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7974,7 +8119,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7987,7 +8132,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -8022,7 +8167,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8034,7 +8179,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8047,7 +8192,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -8082,7 +8227,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8094,7 +8239,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8107,7 +8252,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -8142,7 +8287,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8154,7 +8299,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8167,7 +8312,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -8244,7 +8389,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8256,7 +8401,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8269,7 +8414,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -8303,7 +8448,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8315,7 +8460,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8328,7 +8473,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Explain) GetUser() string {
@@ -8366,13 +8511,14 @@ type Answer struct {
 	Viewers       *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
 	Vapid         *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
 	Found         *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
+	Party         []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8384,7 +8530,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8397,7 +8543,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -8533,6 +8679,13 @@ func (x *Answer) GetFound() *Found {
 	return nil
 }
 
+func (x *Answer) GetParty() []*Companion {
+	if x != nil {
+		return x.Party
+	}
+	return nil
+}
+
 var File_actors_link_link_proto protoreflect.FileDescriptor
 
 const file_actors_link_link_proto_rawDesc = "" +
@@ -8663,7 +8816,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xa9\b\n" +
+	"\t_inactive\"\xf7\b\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -8698,7 +8851,11 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05pages\x18! \x01(\rR\x05pages\x12.\n" +
 	"\aviewers\x18\" \x01(\v2\x14.muster.link.ViewersR\aviewers\x12\x12\n" +
 	"\x04body\x18# \x01(\tR\x04body\x12\x18\n" +
-	"\apreview\x18$ \x01(\tR\apreviewB\x06\n" +
+	"\apreview\x18$ \x01(\tR\apreview\x12\x1e\n" +
+	"\n" +
+	"attributes\x18< \x01(\tR\n" +
+	"attributes\x12,\n" +
+	"\x05party\x18= \x03(\v2\x16.muster.link.CompanionR\x05partyB\x06\n" +
 	"\x04what\"\xce\x02\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
@@ -9134,7 +9291,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05Found\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
 	"\x04page\x18\x02 \x01(\fR\x04page\x12\x17\n" +
-	"\await_ms\x18\x03 \x01(\x04R\x06waitMs\"\xf0\x05\n" +
+	"\await_ms\x18\x03 \x01(\x04R\x06waitMs\"\x9c\x06\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -9155,7 +9312,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x12-\n" +
 	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12\x16\n" +
 	"\x05lobby\x18\x1f \x01(\tH\x00R\x05lobby\x12'\n" +
-	"\x04find\x18( \x01(\v2\x11.muster.link.FindH\x00R\x04findB\x06\n" +
+	"\x04find\x18( \x01(\v2\x11.muster.link.FindH\x00R\x04find\x12*\n" +
+	"\x05party\x18< \x01(\v2\x12.muster.link.PartyH\x00R\x05partyB\x06\n" +
 	"\x04what\"8\n" +
 	"\x06Erased\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1a\n" +
@@ -9172,7 +9330,16 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aConsent\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\tR\x02by\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x18\n" +
-	"\afriends\x18\x03 \x01(\bR\afriends\"2\n" +
+	"\afriends\x18\x03 \x01(\bR\afriends\"I\n" +
+	"\x05Party\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
+	"\abackend\x18\x03 \x01(\bR\abackend\"?\n" +
+	"\tCompanion\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1e\n" +
+	"\n" +
+	"attributes\x18\x02 \x01(\tR\n" +
+	"attributes\"2\n" +
 	"\x06Naming\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\"R\n" +
@@ -9211,7 +9378,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xb7\x05\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xe5\x05\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -9234,7 +9401,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
 	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12(\n" +
-	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x1a9\n" +
+	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x12,\n" +
+	"\x05party\x18< \x03(\v2\x16.muster.link.CompanionR\x05party\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xf7\x02\n" +
@@ -9298,7 +9466,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 85)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 87)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),               // 0: muster.link.Code
 	(Cause)(0),              // 1: muster.link.Cause
@@ -9377,16 +9545,18 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*VapidKey)(nil),        // 74: muster.link.VapidKey
 	(*Viewers)(nil),         // 75: muster.link.Viewers
 	(*Consent)(nil),         // 76: muster.link.Consent
-	(*Naming)(nil),          // 77: muster.link.Naming
-	(*Sights)(nil),          // 78: muster.link.Sights
-	(*ContactsPage)(nil),    // 79: muster.link.ContactsPage
-	(*EventsPage)(nil),      // 80: muster.link.EventsPage
-	(*LettersPage)(nil),     // 81: muster.link.LettersPage
-	(*Event)(nil),           // 82: muster.link.Event
-	(*OnlinePage)(nil),      // 83: muster.link.OnlinePage
-	(*Explain)(nil),         // 84: muster.link.Explain
-	(*Answer)(nil),          // 85: muster.link.Answer
-	nil,                     // 86: muster.link.Answer.CountsEntry
+	(*Party)(nil),           // 77: muster.link.Party
+	(*Companion)(nil),       // 78: muster.link.Companion
+	(*Naming)(nil),          // 79: muster.link.Naming
+	(*Sights)(nil),          // 80: muster.link.Sights
+	(*ContactsPage)(nil),    // 81: muster.link.ContactsPage
+	(*EventsPage)(nil),      // 82: muster.link.EventsPage
+	(*LettersPage)(nil),     // 83: muster.link.LettersPage
+	(*Event)(nil),           // 84: muster.link.Event
+	(*OnlinePage)(nil),      // 85: muster.link.OnlinePage
+	(*Explain)(nil),         // 86: muster.link.Explain
+	(*Answer)(nil),          // 87: muster.link.Answer
+	nil,                     // 88: muster.link.Answer.CountsEntry
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	5,   // 0: muster.link.Up.attach:type_name -> muster.link.Attach
@@ -9417,7 +9587,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	54,  // 25: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	59,  // 26: muster.link.Down.room:type_name -> muster.link.RoomReply
 	60,  // 27: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	85,  // 28: muster.link.Down.answer:type_name -> muster.link.Answer
+	87,  // 28: muster.link.Down.answer:type_name -> muster.link.Answer
 	22,  // 29: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	16,  // 30: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	47,  // 31: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -9442,74 +9612,77 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	20,  // 50: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	14,  // 51: muster.link.Act.import:type_name -> muster.link.Import
 	75,  // 52: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	0,   // 53: muster.link.Acted.code:type_name -> muster.link.Code
-	18,  // 54: muster.link.Acted.published:type_name -> muster.link.Published
-	15,  // 55: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	15,  // 56: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	15,  // 57: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	24,  // 58: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	23,  // 59: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	19,  // 60: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	17,  // 61: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 62: muster.link.TransferDone.code:type_name -> muster.link.Code
-	28,  // 63: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	30,  // 64: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	29,  // 65: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	5,   // 66: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 67: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	55,  // 68: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	32,  // 69: muster.link.Audience.rules:type_name -> muster.link.Rule
-	33,  // 70: muster.link.Audience.grants:type_name -> muster.link.Grant
-	40,  // 71: muster.link.View.devices:type_name -> muster.link.Device
-	41,  // 72: muster.link.Row.view:type_name -> muster.link.View
-	42,  // 73: muster.link.Views.rows:type_name -> muster.link.Row
-	41,  // 74: muster.link.Change.views:type_name -> muster.link.View
-	41,  // 75: muster.link.Remask.views:type_name -> muster.link.View
-	41,  // 76: muster.link.SelfView.view:type_name -> muster.link.View
-	31,  // 77: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	34,  // 78: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	5,   // 79: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	52,  // 80: muster.link.Announce.watched:type_name -> muster.link.Watched
-	53,  // 81: muster.link.Announce.seen:type_name -> muster.link.Seen
-	55,  // 82: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	62,  // 83: muster.link.Announce.follows:type_name -> muster.link.Follow
-	57,  // 84: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 85: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	58,  // 86: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	56,  // 87: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	58,  // 88: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 89: muster.link.RoomReply.code:type_name -> muster.link.Code
-	58,  // 90: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	58,  // 91: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	58,  // 92: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	58,  // 93: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	0,   // 94: muster.link.Following.code:type_name -> muster.link.Code
-	67,  // 95: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	69,  // 96: muster.link.Find.quick:type_name -> muster.link.Quick
-	83,  // 97: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	84,  // 98: muster.link.Ask.explain:type_name -> muster.link.Explain
-	79,  // 99: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	80,  // 100: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	81,  // 101: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	78,  // 102: muster.link.Ask.sights:type_name -> muster.link.Sights
-	77,  // 103: muster.link.Ask.naming:type_name -> muster.link.Naming
-	76,  // 104: muster.link.Ask.consent:type_name -> muster.link.Consent
-	73,  // 105: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	72,  // 106: muster.link.Ask.erased:type_name -> muster.link.Erased
-	68,  // 107: muster.link.Ask.find:type_name -> muster.link.Find
-	0,   // 108: muster.link.Answer.code:type_name -> muster.link.Code
-	42,  // 109: muster.link.Answer.rows:type_name -> muster.link.Row
-	86,  // 110: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	15,  // 111: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	82,  // 112: muster.link.Answer.events:type_name -> muster.link.Event
-	75,  // 113: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	74,  // 114: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	70,  // 115: muster.link.Answer.found:type_name -> muster.link.Found
-	116, // [116:116] is the sub-list for method output_type
-	116, // [116:116] is the sub-list for method input_type
-	116, // [116:116] is the sub-list for extension type_name
-	116, // [116:116] is the sub-list for extension extendee
-	0,   // [0:116] is the sub-list for field type_name
+	78,  // 53: muster.link.Act.party:type_name -> muster.link.Companion
+	0,   // 54: muster.link.Acted.code:type_name -> muster.link.Code
+	18,  // 55: muster.link.Acted.published:type_name -> muster.link.Published
+	15,  // 56: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	15,  // 57: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	15,  // 58: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	24,  // 59: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	23,  // 60: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	19,  // 61: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	17,  // 62: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 63: muster.link.TransferDone.code:type_name -> muster.link.Code
+	28,  // 64: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	30,  // 65: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	29,  // 66: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	5,   // 67: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 68: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	55,  // 69: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	32,  // 70: muster.link.Audience.rules:type_name -> muster.link.Rule
+	33,  // 71: muster.link.Audience.grants:type_name -> muster.link.Grant
+	40,  // 72: muster.link.View.devices:type_name -> muster.link.Device
+	41,  // 73: muster.link.Row.view:type_name -> muster.link.View
+	42,  // 74: muster.link.Views.rows:type_name -> muster.link.Row
+	41,  // 75: muster.link.Change.views:type_name -> muster.link.View
+	41,  // 76: muster.link.Remask.views:type_name -> muster.link.View
+	41,  // 77: muster.link.SelfView.view:type_name -> muster.link.View
+	31,  // 78: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	34,  // 79: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	5,   // 80: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	52,  // 81: muster.link.Announce.watched:type_name -> muster.link.Watched
+	53,  // 82: muster.link.Announce.seen:type_name -> muster.link.Seen
+	55,  // 83: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	62,  // 84: muster.link.Announce.follows:type_name -> muster.link.Follow
+	57,  // 85: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 86: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	58,  // 87: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	56,  // 88: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	58,  // 89: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 90: muster.link.RoomReply.code:type_name -> muster.link.Code
+	58,  // 91: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	58,  // 92: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	58,  // 93: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	58,  // 94: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	0,   // 95: muster.link.Following.code:type_name -> muster.link.Code
+	67,  // 96: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	69,  // 97: muster.link.Find.quick:type_name -> muster.link.Quick
+	85,  // 98: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	86,  // 99: muster.link.Ask.explain:type_name -> muster.link.Explain
+	81,  // 100: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	82,  // 101: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	83,  // 102: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	80,  // 103: muster.link.Ask.sights:type_name -> muster.link.Sights
+	79,  // 104: muster.link.Ask.naming:type_name -> muster.link.Naming
+	76,  // 105: muster.link.Ask.consent:type_name -> muster.link.Consent
+	73,  // 106: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	72,  // 107: muster.link.Ask.erased:type_name -> muster.link.Erased
+	68,  // 108: muster.link.Ask.find:type_name -> muster.link.Find
+	77,  // 109: muster.link.Ask.party:type_name -> muster.link.Party
+	0,   // 110: muster.link.Answer.code:type_name -> muster.link.Code
+	42,  // 111: muster.link.Answer.rows:type_name -> muster.link.Row
+	88,  // 112: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	15,  // 113: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	84,  // 114: muster.link.Answer.events:type_name -> muster.link.Event
+	75,  // 115: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	74,  // 116: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	70,  // 117: muster.link.Answer.found:type_name -> muster.link.Found
+	78,  // 118: muster.link.Answer.party:type_name -> muster.link.Companion
+	119, // [119:119] is the sub-list for method output_type
+	119, // [119:119] is the sub-list for method input_type
+	119, // [119:119] is the sub-list for extension type_name
+	119, // [119:119] is the sub-list for extension extendee
+	0,   // [0:119] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -9613,6 +9786,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Erased)(nil),
 		(*Ask_Lobby)(nil),
 		(*Ask_Find)(nil),
+		(*Ask_Party)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -9620,7 +9794,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   85,
+			NumMessages:   87,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

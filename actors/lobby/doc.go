@@ -11,4 +11,6 @@
 //	join.go, data.go       who gets in; what members keep with their seats
 //	passes.go              invites, and the waiting line
 //	finding.go             its code, and its row in the list
+//	claim.go, claim.proto  seats in an exclusive group
+//	match.go               where a party went; who is awaited in a match
 package lobby

@@ -51,6 +51,7 @@ type Step struct {
 	*Lobby
 	Now      int64 // Unix ms
 	Settings *wire.LobbySettings
+	Claims
 
 	changed   []string          // users whose seats have changed, in that order
 	reasons   map[string]string // for all of them; why, if they have none any more
@@ -110,7 +111,9 @@ func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
 
 // status is how the lobby stands, without its seats.
 func (s *Step) status() *wire.Lobby {
-	return &wire.Lobby{Code: s.shownCode(), Capacity: uint32(s.capacity())}
+	status := &wire.Lobby{Code: s.shownCode(), Capacity: uint32(s.capacity())}
+	s.travels(status)
+	return status
 }
 
 // Snapshot is the lobby with all its seats, by their numbers.

@@ -32,6 +32,11 @@ type Head struct {
 	Places        uint64                 `protobuf:"varint,20,opt,name=places,proto3" json:"places,omitempty"`                              // in line that were given
 	Code          string                 `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`                                   // that the lobby has claimed, …
 	CodeGranted   bool                   `protobuf:"varint,51,opt,name=code_granted,json=codeGranted,proto3" json:"code_granted,omitempty"` // … and got
+	Claims        uint64                 `protobuf:"varint,60,opt,name=claims,proto3" json:"claims,omitempty"`                              // the number of the last one
+	Went          string                 `protobuf:"bytes,61,opt,name=went,proto3" json:"went,omitempty"`                                   // of a party: where, …
+	WentAt        uint64                 `protobuf:"varint,62,opt,name=went_at,json=wentAt,proto3" json:"went_at,omitempty"`                // … and when
+	Match         *wire.LobbyMatch       `protobuf:"bytes,63,opt,name=match,proto3" json:"match,omitempty"`
+	Awaited       []string               `protobuf:"bytes,64,rep,name=awaited,proto3" json:"awaited,omitempty"` // its players, until all have come
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -101,11 +106,47 @@ func (x *Head) GetCodeGranted() bool {
 	return false
 }
 
+func (x *Head) GetClaims() uint64 {
+	if x != nil {
+		return x.Claims
+	}
+	return 0
+}
+
+func (x *Head) GetWent() string {
+	if x != nil {
+		return x.Went
+	}
+	return ""
+}
+
+func (x *Head) GetWentAt() uint64 {
+	if x != nil {
+		return x.WentAt
+	}
+	return 0
+}
+
+func (x *Head) GetMatch() *wire.LobbyMatch {
+	if x != nil {
+		return x.Match
+	}
+	return nil
+}
+
+func (x *Head) GetAwaited() []string {
+	if x != nil {
+		return x.Awaited
+	}
+	return nil
+}
+
 // Seat is the place of one user.
 type Seat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Shown         *wire.Seat             `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"` // what members see, without the user
-	Self          string                 `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`  // JSON for its user alone
+	Shown         *wire.Seat             `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"`  // what members see, without the user
+	Self          string                 `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`   // JSON for its user alone
+	Claim         *Claim                 `protobuf:"bytes,60,opt,name=claim,proto3" json:"claim,omitempty"` // in an exclusive group, unless it is reserved
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -152,6 +193,13 @@ func (x *Seat) GetSelf() string {
 		return x.Self
 	}
 	return ""
+}
+
+func (x *Seat) GetClaim() *Claim {
+	if x != nil {
+		return x.Claim
+	}
+	return nil
 }
 
 // Pass is an invite, or a place in line.
@@ -219,16 +267,22 @@ var File_actors_lobby_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_lobby_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x99\x01\n" +
+	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x18actors/lobby/claim.proto\x1a\x19clients/wire/muster.proto\"\xa5\x02\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
 	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
 	"\x06places\x18\x14 \x01(\x04R\x06places\x12\x12\n" +
 	"\x04code\x182 \x01(\tR\x04code\x12!\n" +
-	"\fcode_granted\x183 \x01(\bR\vcodeGranted\"A\n" +
+	"\fcode_granted\x183 \x01(\bR\vcodeGranted\x12\x16\n" +
+	"\x06claims\x18< \x01(\x04R\x06claims\x12\x12\n" +
+	"\x04went\x18= \x01(\tR\x04went\x12\x17\n" +
+	"\awent_at\x18> \x01(\x04R\x06wentAt\x12+\n" +
+	"\x05match\x18? \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\x12\x18\n" +
+	"\aawaited\x18@ \x03(\tR\aawaited\"l\n" +
 	"\x04Seat\x12%\n" +
 	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
-	"\x04self\x18\x14 \x01(\tR\x04self\"H\n" +
+	"\x04self\x18\x14 \x01(\tR\x04self\x12)\n" +
+	"\x05claim\x18< \x01(\v2\x13.muster.lobby.ClaimR\x05claim\"H\n" +
 	"\x04Pass\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x03R\x05until\x12\x16\n" +
@@ -248,20 +302,24 @@ func file_actors_lobby_lobby_proto_rawDescGZIP() []byte {
 
 var file_actors_lobby_lobby_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_actors_lobby_lobby_proto_goTypes = []any{
-	(*Head)(nil),       // 0: muster.lobby.Head
-	(*Seat)(nil),       // 1: muster.lobby.Seat
-	(*Pass)(nil),       // 2: muster.lobby.Pass
-	(*wire.Lobby)(nil), // 3: muster.v1.Lobby
-	(*wire.Seat)(nil),  // 4: muster.v1.Seat
+	(*Head)(nil),            // 0: muster.lobby.Head
+	(*Seat)(nil),            // 1: muster.lobby.Seat
+	(*Pass)(nil),            // 2: muster.lobby.Pass
+	(*wire.Lobby)(nil),      // 3: muster.v1.Lobby
+	(*wire.LobbyMatch)(nil), // 4: muster.v1.LobbyMatch
+	(*wire.Seat)(nil),       // 5: muster.v1.Seat
+	(*Claim)(nil),           // 6: muster.lobby.Claim
 }
 var file_actors_lobby_lobby_proto_depIdxs = []int32{
 	3, // 0: muster.lobby.Head.status:type_name -> muster.v1.Lobby
-	4, // 1: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	4, // 1: muster.lobby.Head.match:type_name -> muster.v1.LobbyMatch
+	5, // 2: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
+	6, // 3: muster.lobby.Seat.claim:type_name -> muster.lobby.Claim
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_actors_lobby_lobby_proto_init() }
@@ -269,6 +327,7 @@ func file_actors_lobby_lobby_proto_init() {
 	if File_actors_lobby_lobby_proto != nil {
 		return
 	}
+	file_actors_lobby_claim_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -80,7 +80,7 @@ func (s *Step) Give(wants []Want, state string, until int64) Refusal {
 		}
 		shown := s.seats[w.User].Shown
 		shown.Type, shown.State, shown.Until = w.Type, state, uint64(until)
-		if s.drop(&s.line, w.User); state != Reserved {
+		if s.drop(&s.line, w.User); state == Taken {
 			s.drop(&s.invites, w.User)
 		}
 		s.touch(w.User, "")
@@ -93,6 +93,7 @@ func (s *Step) Free(user, reason string) {
 	s.drop(&s.invites, user)
 	s.drop(&s.line, user)
 	if s.seats[user] != nil {
+		s.unclaim(user)
 		delete(s.seats, user)
 		s.touch(user, reason)
 	}

@@ -657,6 +657,12 @@ export interface Command {
     "lobby.invite"?: LobbyInvite;
     "webpush.key"?: WebpushKey;
     "lobby.list"?: LobbyList;
+    "lobby.mine"?: LobbyMine;
+    "queue.join"?: QueueJoin;
+    "queue.leave"?: QueueLeave;
+    "queue.claim"?: QueueClaim;
+    "queue.commit"?: QueueCommit;
+    "queue.release"?: QueueRelease;
 }
 /** Reply is one server frame: the answer to a command, a push, or, when empty, the server's ping. */
 export interface Reply {
@@ -714,6 +720,12 @@ export interface Reply {
     "lobby.invite"?: Empty;
     "webpush.key"?: WebpushKeyReply;
     "lobby.list"?: LobbyPage;
+    "lobby.mine"?: LobbyMineReply;
+    "queue.join"?: Ticket;
+    "queue.leave"?: Empty;
+    "queue.claim"?: QueueClaimReply;
+    "queue.commit"?: QueueCommitReply;
+    "queue.release"?: Empty;
 }
 export type Empty = Record<string, never>;
 /** Error codes and names are append-only; docs/errors.md lists them. */
@@ -1012,6 +1024,8 @@ export interface RoomCreate {
     type?: string;
     /** Of a lobby: what this user keeps with its seat. */
     data?: MemberData;
+    /** As in room.join. */
+    switch?: boolean;
 }
 /** RoomGet asks for a room that this user belongs to, or may know of. */
 export interface RoomGet {
@@ -1142,6 +1156,10 @@ export interface LobbySettings {
     code?: boolean;
     /** While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100. */
     joinable?: boolean;
+    /** Its exclusive group, such as game or party: a user has one seat in all lobbies of a group. Only the kind or the application says so, when it is made. */
+    group?: string;
+    /** Or so many: 1 to 100. As group. */
+    group_seats?: number;
 }
 /** SeatType is a team, or a part that some play. */
 export interface SeatType {
@@ -1235,6 +1253,12 @@ export interface Lobby {
     backfill?: number;
     /** 6 letters and digits, if its settings want a code. */
     code?: string;
+    /** Of a party: the lobby that it has joined last. Its members have seats there, and enter by room.join. */
+    went?: string;
+    /** And when. */
+    went_at?: number;
+    /** Matchmaking has made it. */
+    match?: LobbyMatch;
 }
 /** Seat is a place in a lobby. */
 export interface Seat {
@@ -1257,6 +1281,103 @@ export interface Seat {
     /** Its place among those whom the owner has named, from 1. */
     successor?: number;
 }
+/** LobbyMatch says of which match a lobby is. */
+export interface LobbyMatch {
+    pool: string;
+    region?: string;
+    /** All of its players have joined. If one does not, the lobby ends. */
+    complete?: boolean;
+}
+/** LobbyMine asks where this user sits and waits. */
+export type LobbyMine = Record<string, never>;
+export interface LobbyMineReply {
+    /** In lobbies that have a group, the oldest first. */
+    seats?: OwnSeat[];
+    tickets?: Ticket[];
+}
+/** OwnSeat is a lobby in which a user sits. */
+export interface OwnSeat {
+    room: string;
+    group: string;
+}
+/** QueueJoin has this user, or its party, wait for a match. While it has a ticket in the pool the answer is that one. */
+export interface QueueJoin {
+    /** One of those that the server was given. */
+    pool: string;
+    /** A lobby that this user owns: its members are matched as one. */
+    party?: string;
+    /** Texts and numbers by name; at most 1 KiB. A client gives only those that the pool lets it; all others are its token's. */
+    attributes?: unknown;
+    /** Whole milliseconds to the regions of the pool, such as {"eu":35}. */
+    regions?: unknown;
+    /** How long it waits: 10,000 to 3,600,000; if absent 300,000. */
+    ttl_ms?: number;
+    /** End a ticket in another pool of the same group for this one. Else such a ticket is ELSEWHERE. */
+    switch?: boolean;
+}
+/** QueueLeave ends the ticket of this user, for all who are on it. It declines a match, too. */
+export interface QueueLeave {
+    pool: string;
+}
+/** Ticket is the place of a user, or a party, in a queue. */
+export interface Ticket {
+    id: number;
+    pool: string;
+    /** waiting, matched or ended. It waits again if somebody else does not come to its match. */
+    state: string;
+    users: string[];
+    party?: string;
+    /** Since when it waits. */
+    since: number;
+    /** When it ends without a match. */
+    until: number;
+    /** The lobby of its match: join it within 15 s. */
+    room?: string;
+    region?: string;
+    /** Its team there. */
+    type?: string;
+    /** Why it has ended: joined, left, declined, expired, replaced or failed. */
+    reason?: string;
+    /** Only in a claim. */
+    attributes?: unknown;
+    /** Only in a claim. */
+    regions?: unknown;
+}
+/** QueueClaim takes the oldest tickets of a pool for 60 s. It is for the application alone, as the next two. */
+export interface QueueClaim {
+    pool: string;
+    /** At most 200; if absent 100. */
+    limit?: number;
+}
+export interface QueueClaimReply {
+    /** Absent: no ticket waits. */
+    claim?: number;
+    until?: number;
+    tickets?: Ticket[];
+}
+/** QueueCommit makes one match of some tickets of a claim. */
+export interface QueueCommit {
+    pool: string;
+    claim: number;
+    tickets: TicketPick[];
+    /** One of the pool's, if any. */
+    region?: string;
+}
+/** TicketPick is a ticket in a match. */
+export interface TicketPick {
+    id: number;
+    /** Of its seats. */
+    type?: string;
+}
+export interface QueueCommitReply {
+    /** The lobby of the match. */
+    room: string;
+}
+/** QueueRelease gives back the tickets of a claim that are in no match. */
+export interface QueueRelease {
+    pool: string;
+    claim: number;
+}
 /** RoomJoin makes this user a member, if the room's settings let it. */
 export interface RoomJoin {
     room?: string;
@@ -1270,6 +1391,10 @@ export interface RoomJoin {
     wait?: boolean;
     /** In a lobby: what this user keeps with its seat. */
     data?: MemberData;
+    /** Give up another seat in the lobby's group for this one, once it is taken. Else such a seat is ELSEWHERE. */
+    switch?: boolean;
+    /** A lobby that this user owns: all of its members get seats, or none. */
+    party?: string;
     /** Instead of room: the code of a lobby, as somebody has typed it. */
     code?: string;
     /** Instead of room: a user whose presence says joinable. */
@@ -2164,6 +2289,8 @@ export interface Push {
     append?: AppendPush[];
     /** A list of lobbies that the session watches has changed: all of it. */
     lobbies?: LobbyPage;
+    /** A ticket of this user has changed. */
+    ticket?: Ticket;
 }
 }
 /** Of the event `room`: what changed in a room that was entered, or why it could not be and is no longer wanted. */

@@ -250,6 +250,18 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
 	case *Command_LobbyList:
 		b = v.LobbyList.AppendJSON(putKey(b, start, `"lobby.list":`))
+	case *Command_LobbyMine:
+		b = v.LobbyMine.AppendJSON(putKey(b, start, `"lobby.mine":`))
+	case *Command_QueueJoin:
+		b = v.QueueJoin.AppendJSON(putKey(b, start, `"queue.join":`))
+	case *Command_QueueLeave:
+		b = v.QueueLeave.AppendJSON(putKey(b, start, `"queue.leave":`))
+	case *Command_QueueClaim:
+		b = v.QueueClaim.AppendJSON(putKey(b, start, `"queue.claim":`))
+	case *Command_QueueCommit:
+		b = v.QueueCommit.AppendJSON(putKey(b, start, `"queue.commit":`))
+	case *Command_QueueRelease:
+		b = v.QueueRelease.AppendJSON(putKey(b, start, `"queue.release":`))
 	}
 	return append(b, '}')
 }
@@ -515,6 +527,36 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_LobbyList{v}
 				f.end("lobby.list", v.decodeJSON(d))
 			}
+		case "lobby.mine":
+			if v := new(LobbyMine); f.alone(x.Method == nil, "lobby.mine") {
+				x.Method = &Command_LobbyMine{v}
+				f.end("lobby.mine", v.decodeJSON(d))
+			}
+		case "queue.join":
+			if v := new(QueueJoin); f.alone(x.Method == nil, "queue.join") {
+				x.Method = &Command_QueueJoin{v}
+				f.end("queue.join", v.decodeJSON(d))
+			}
+		case "queue.leave":
+			if v := new(QueueLeave); f.alone(x.Method == nil, "queue.leave") {
+				x.Method = &Command_QueueLeave{v}
+				f.end("queue.leave", v.decodeJSON(d))
+			}
+		case "queue.claim":
+			if v := new(QueueClaim); f.alone(x.Method == nil, "queue.claim") {
+				x.Method = &Command_QueueClaim{v}
+				f.end("queue.claim", v.decodeJSON(d))
+			}
+		case "queue.commit":
+			if v := new(QueueCommit); f.alone(x.Method == nil, "queue.commit") {
+				x.Method = &Command_QueueCommit{v}
+				f.end("queue.commit", v.decodeJSON(d))
+			}
+		case "queue.release":
+			if v := new(QueueRelease); f.alone(x.Method == nil, "queue.release") {
+				x.Method = &Command_QueueRelease{v}
+				f.end("queue.release", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -637,6 +679,18 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.WebpushKey.AppendJSON(putKey(b, start, `"webpush.key":`))
 	case *Reply_LobbyList:
 		b = v.LobbyList.AppendJSON(putKey(b, start, `"lobby.list":`))
+	case *Reply_LobbyMine:
+		b = v.LobbyMine.AppendJSON(putKey(b, start, `"lobby.mine":`))
+	case *Reply_QueueJoin:
+		b = v.QueueJoin.AppendJSON(putKey(b, start, `"queue.join":`))
+	case *Reply_QueueLeave:
+		b = v.QueueLeave.AppendJSON(putKey(b, start, `"queue.leave":`))
+	case *Reply_QueueClaim:
+		b = v.QueueClaim.AppendJSON(putKey(b, start, `"queue.claim":`))
+	case *Reply_QueueCommit:
+		b = v.QueueCommit.AppendJSON(putKey(b, start, `"queue.commit":`))
+	case *Reply_QueueRelease:
+		b = v.QueueRelease.AppendJSON(putKey(b, start, `"queue.release":`))
 	}
 	return append(b, '}')
 }
@@ -911,6 +965,36 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(LobbyPage); f.alone(x.Body == nil, "lobby.list") {
 				x.Body = &Reply_LobbyList{v}
 				f.end("lobby.list", v.decodeJSON(d))
+			}
+		case "lobby.mine":
+			if v := new(LobbyMineReply); f.alone(x.Body == nil, "lobby.mine") {
+				x.Body = &Reply_LobbyMine{v}
+				f.end("lobby.mine", v.decodeJSON(d))
+			}
+		case "queue.join":
+			if v := new(Ticket); f.alone(x.Body == nil, "queue.join") {
+				x.Body = &Reply_QueueJoin{v}
+				f.end("queue.join", v.decodeJSON(d))
+			}
+		case "queue.leave":
+			if v := new(Empty); f.alone(x.Body == nil, "queue.leave") {
+				x.Body = &Reply_QueueLeave{v}
+				f.end("queue.leave", v.decodeJSON(d))
+			}
+		case "queue.claim":
+			if v := new(QueueClaimReply); f.alone(x.Body == nil, "queue.claim") {
+				x.Body = &Reply_QueueClaim{v}
+				f.end("queue.claim", v.decodeJSON(d))
+			}
+		case "queue.commit":
+			if v := new(QueueCommitReply); f.alone(x.Body == nil, "queue.commit") {
+				x.Body = &Reply_QueueCommit{v}
+				f.end("queue.commit", v.decodeJSON(d))
+			}
+		case "queue.release":
+			if v := new(Empty); f.alone(x.Body == nil, "queue.release") {
+				x.Body = &Reply_QueueRelease{v}
+				f.end("queue.release", v.decodeJSON(d))
 			}
 		default:
 			f.skip()
@@ -1878,6 +1962,7 @@ func (x *RoomCreate) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"document":`, x.Document)
 	b = putString(b, start, `"type":`, x.Type)
 	b = putMessage(b, start, `"data":`, x.Data)
+	b = putBool(b, start, `"switch":`, x.Switch)
 	return append(b, '}')
 }
 
@@ -1910,6 +1995,8 @@ func (x *RoomCreate) decodeJSON(d *jx.Decoder) error {
 				x.Data = v
 				f.end("data", v.decodeJSON(d))
 			}
+		case "switch":
+			f.boolean(8, "switch", &x.Switch)
 		default:
 			f.skip()
 		}
@@ -2177,6 +2264,8 @@ func (x *LobbySettings) AppendJSON(b []byte) []byte {
 	b = putChoice(b, start, `"listed":`, x.Listed)
 	b = putChoice(b, start, `"code":`, x.Code)
 	b = putChoice(b, start, `"joinable":`, x.Joinable)
+	b = putString(b, start, `"group":`, x.Group)
+	b = putOptional(b, start, `"group_seats":`, x.GroupSeats)
 	return append(b, '}')
 }
 
@@ -2228,6 +2317,10 @@ func (x *LobbySettings) decodeJSON(d *jx.Decoder) error {
 			f.choice(20, "code", &x.Code)
 		case "joinable":
 			f.choice(21, "joinable", &x.Joinable)
+		case "group":
+			f.str(22, "group", &x.Group)
+		case "group_seats":
+			optional(&f, 23, "group_seats", &x.GroupSeats)
 		default:
 			f.skip()
 		}
@@ -2459,6 +2552,9 @@ func (x *Lobby) AppendJSON(b []byte) []byte {
 	b = putRaw(b, start, `"data":`, x.Data)
 	b = putNumber(b, start, `"backfill":`, x.Backfill)
 	b = putString(b, start, `"code":`, x.Code)
+	b = putString(b, start, `"went":`, x.Went)
+	b = putNumber(b, start, `"went_at":`, x.WentAt)
+	b = putMessage(b, start, `"match":`, x.Match)
 	return append(b, '}')
 }
 
@@ -2492,6 +2588,15 @@ func (x *Lobby) decodeJSON(d *jx.Decoder) error {
 			number(&f, 11, "backfill", &x.Backfill)
 		case "code":
 			f.str(12, "code", &x.Code)
+		case "went":
+			f.str(13, "went", &x.Went)
+		case "went_at":
+			number(&f, 14, "went_at", &x.WentAt)
+		case "match":
+			if v := new(LobbyMatch); f.once(15, "match") {
+				x.Match = v
+				f.end("match", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -2548,6 +2653,398 @@ func (x *Seat) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyMatch) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putString(b, start, `"region":`, x.Region)
+	b = putBool(b, start, `"complete":`, x.Complete)
+	return append(b, '}')
+}
+
+func (x *LobbyMatch) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		case "region":
+			f.str(1, "region", &x.Region)
+		case "complete":
+			f.boolean(2, "complete", &x.Complete)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyMine) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	return append(b, '}')
+}
+
+func (x *LobbyMine) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *LobbyMineReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"seats":`, x.Seats)
+	b = putMessages(b, start, `"tickets":`, x.Tickets)
+	return append(b, '}')
+}
+
+func (x *LobbyMineReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "seats":
+			messages(&f, 0, "seats", &x.Seats)
+		case "tickets":
+			messages(&f, 1, "tickets", &x.Tickets)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *OwnSeat) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"group":`, x.Group)
+	return append(b, '}')
+}
+
+func (x *OwnSeat) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "group":
+			f.str(1, "group", &x.Group)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueJoin) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putString(b, start, `"party":`, x.Party)
+	b = putRaw(b, start, `"attributes":`, x.Attributes)
+	b = putRaw(b, start, `"regions":`, x.Regions)
+	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
+	b = putBool(b, start, `"switch":`, x.Switch)
+	return append(b, '}')
+}
+
+func (x *QueueJoin) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		case "party":
+			f.str(1, "party", &x.Party)
+		case "attributes":
+			f.raw(2, "attributes", &x.Attributes)
+		case "regions":
+			f.raw(3, "regions", &x.Regions)
+		case "ttl_ms":
+			number(&f, 4, "ttl_ms", &x.TtlMs)
+		case "switch":
+			f.boolean(5, "switch", &x.Switch)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueLeave) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	return append(b, '}')
+}
+
+func (x *QueueLeave) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Ticket) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"id":`, x.Id)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putString(b, start, `"state":`, x.State)
+	b = putStrings(b, start, `"users":`, x.Users)
+	b = putString(b, start, `"party":`, x.Party)
+	b = putNumber(b, start, `"since":`, x.Since)
+	b = putNumber(b, start, `"until":`, x.Until)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"region":`, x.Region)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putString(b, start, `"reason":`, x.Reason)
+	b = putRaw(b, start, `"attributes":`, x.Attributes)
+	b = putRaw(b, start, `"regions":`, x.Regions)
+	return append(b, '}')
+}
+
+func (x *Ticket) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "id":
+			number(&f, 0, "id", &x.Id)
+		case "pool":
+			f.str(1, "pool", &x.Pool)
+		case "state":
+			f.str(2, "state", &x.State)
+		case "users":
+			f.strings(3, "users", &x.Users)
+		case "party":
+			f.str(4, "party", &x.Party)
+		case "since":
+			number(&f, 5, "since", &x.Since)
+		case "until":
+			number(&f, 6, "until", &x.Until)
+		case "room":
+			f.str(7, "room", &x.Room)
+		case "region":
+			f.str(8, "region", &x.Region)
+		case "type":
+			f.str(9, "type", &x.Type)
+		case "reason":
+			f.str(10, "reason", &x.Reason)
+		case "attributes":
+			f.raw(11, "attributes", &x.Attributes)
+		case "regions":
+			f.raw(12, "regions", &x.Regions)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueClaim) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	return append(b, '}')
+}
+
+func (x *QueueClaim) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		case "limit":
+			number(&f, 1, "limit", &x.Limit)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueClaimReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"claim":`, x.Claim)
+	b = putNumber(b, start, `"until":`, x.Until)
+	b = putMessages(b, start, `"tickets":`, x.Tickets)
+	return append(b, '}')
+}
+
+func (x *QueueClaimReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "claim":
+			number(&f, 0, "claim", &x.Claim)
+		case "until":
+			number(&f, 1, "until", &x.Until)
+		case "tickets":
+			messages(&f, 2, "tickets", &x.Tickets)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueCommit) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putNumber(b, start, `"claim":`, x.Claim)
+	b = putMessages(b, start, `"tickets":`, x.Tickets)
+	b = putString(b, start, `"region":`, x.Region)
+	return append(b, '}')
+}
+
+func (x *QueueCommit) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		case "claim":
+			number(&f, 1, "claim", &x.Claim)
+		case "tickets":
+			messages(&f, 2, "tickets", &x.Tickets)
+		case "region":
+			f.str(3, "region", &x.Region)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *TicketPick) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"id":`, x.Id)
+	b = putString(b, start, `"type":`, x.Type)
+	return append(b, '}')
+}
+
+func (x *TicketPick) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "id":
+			number(&f, 0, "id", &x.Id)
+		case "type":
+			f.str(1, "type", &x.Type)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueCommitReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	return append(b, '}')
+}
+
+func (x *QueueCommitReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueRelease) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putNumber(b, start, `"claim":`, x.Claim)
+	return append(b, '}')
+}
+
+func (x *QueueRelease) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		case "claim":
+			number(&f, 1, "claim", &x.Claim)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *RoomJoin) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -2560,6 +3057,8 @@ func (x *RoomJoin) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"build":`, x.Build)
 	b = putBool(b, start, `"wait":`, x.Wait)
 	b = putMessage(b, start, `"data":`, x.Data)
+	b = putBool(b, start, `"switch":`, x.Switch)
+	b = putString(b, start, `"party":`, x.Party)
 	b = putString(b, start, `"code":`, x.Code)
 	b = putString(b, start, `"friend":`, x.Friend)
 	b = putMessage(b, start, `"quick":`, x.Quick)
@@ -2586,17 +3085,21 @@ func (x *RoomJoin) decodeJSON(d *jx.Decoder) error {
 				x.Data = v
 				f.end("data", v.decodeJSON(d))
 			}
+		case "switch":
+			f.boolean(6, "switch", &x.Switch)
+		case "party":
+			f.str(7, "party", &x.Party)
 		case "code":
-			f.str(6, "code", &x.Code)
+			f.str(8, "code", &x.Code)
 		case "friend":
-			f.str(7, "friend", &x.Friend)
+			f.str(9, "friend", &x.Friend)
 		case "quick":
-			if v := new(QuickJoin); f.once(8, "quick") {
+			if v := new(QuickJoin); f.once(10, "quick") {
 				x.Quick = v
 				f.end("quick", v.decodeJSON(d))
 			}
 		case "others":
-			if v := new(LobbyList); f.once(9, "others") {
+			if v := new(LobbyList); f.once(11, "others") {
 				x.Others = v
 				f.end("others", v.decodeJSON(d))
 			}
@@ -5426,6 +5929,7 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"reacted":`, x.Reacted)
 	b = putMessages(b, start, `"append":`, x.Append)
 	b = putMessage(b, start, `"lobbies":`, x.Lobbies)
+	b = putMessage(b, start, `"ticket":`, x.Ticket)
 	return append(b, '}')
 }
 
@@ -5489,6 +5993,11 @@ func (x *Push) decodeJSON(d *jx.Decoder) error {
 			if v := new(LobbyPage); f.once(17, "lobbies") {
 				x.Lobbies = v
 				f.end("lobbies", v.decodeJSON(d))
+			}
+		case "ticket":
+			if v := new(Ticket); f.once(18, "ticket") {
+				x.Ticket = v
+				f.end("ticket", v.decodeJSON(d))
 			}
 		default:
 			f.skip()

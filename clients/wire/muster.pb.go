@@ -319,6 +319,12 @@ type Command struct {
 	//	*Command_LobbyInvite
 	//	*Command_WebpushKey
 	//	*Command_LobbyList
+	//	*Command_LobbyMine
+	//	*Command_QueueJoin
+	//	*Command_QueueLeave
+	//	*Command_QueueClaim
+	//	*Command_QueueCommit
+	//	*Command_QueueRelease
 	Method        isCommand_Method `protobuf_oneof:"method"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -827,6 +833,60 @@ func (x *Command) GetLobbyList() *LobbyList {
 	return nil
 }
 
+func (x *Command) GetLobbyMine() *LobbyMine {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyMine); ok {
+			return x.LobbyMine
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetQueueJoin() *QueueJoin {
+	if x != nil {
+		if x, ok := x.Method.(*Command_QueueJoin); ok {
+			return x.QueueJoin
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetQueueLeave() *QueueLeave {
+	if x != nil {
+		if x, ok := x.Method.(*Command_QueueLeave); ok {
+			return x.QueueLeave
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetQueueClaim() *QueueClaim {
+	if x != nil {
+		if x, ok := x.Method.(*Command_QueueClaim); ok {
+			return x.QueueClaim
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetQueueCommit() *QueueCommit {
+	if x != nil {
+		if x, ok := x.Method.(*Command_QueueCommit); ok {
+			return x.QueueCommit
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetQueueRelease() *QueueRelease {
+	if x != nil {
+		if x, ok := x.Method.(*Command_QueueRelease); ok {
+			return x.QueueRelease
+		}
+	}
+	return nil
+}
+
 type isCommand_Method interface {
 	isCommand_Method()
 }
@@ -1035,6 +1095,30 @@ type Command_LobbyList struct {
 	LobbyList *LobbyList `protobuf:"bytes,60,opt,name=lobby_list,json=lobby.list,proto3,oneof"`
 }
 
+type Command_LobbyMine struct {
+	LobbyMine *LobbyMine `protobuf:"bytes,65,opt,name=lobby_mine,json=lobby.mine,proto3,oneof"`
+}
+
+type Command_QueueJoin struct {
+	QueueJoin *QueueJoin `protobuf:"bytes,66,opt,name=queue_join,json=queue.join,proto3,oneof"`
+}
+
+type Command_QueueLeave struct {
+	QueueLeave *QueueLeave `protobuf:"bytes,67,opt,name=queue_leave,json=queue.leave,proto3,oneof"`
+}
+
+type Command_QueueClaim struct {
+	QueueClaim *QueueClaim `protobuf:"bytes,68,opt,name=queue_claim,json=queue.claim,proto3,oneof"`
+}
+
+type Command_QueueCommit struct {
+	QueueCommit *QueueCommit `protobuf:"bytes,69,opt,name=queue_commit,json=queue.commit,proto3,oneof"`
+}
+
+type Command_QueueRelease struct {
+	QueueRelease *QueueRelease `protobuf:"bytes,70,opt,name=queue_release,json=queue.release,proto3,oneof"`
+}
+
 func (*Command_Connect) isCommand_Method() {}
 
 func (*Command_Refresh) isCommand_Method() {}
@@ -1137,6 +1221,18 @@ func (*Command_WebpushKey) isCommand_Method() {}
 
 func (*Command_LobbyList) isCommand_Method() {}
 
+func (*Command_LobbyMine) isCommand_Method() {}
+
+func (*Command_QueueJoin) isCommand_Method() {}
+
+func (*Command_QueueLeave) isCommand_Method() {}
+
+func (*Command_QueueClaim) isCommand_Method() {}
+
+func (*Command_QueueCommit) isCommand_Method() {}
+
+func (*Command_QueueRelease) isCommand_Method() {}
+
 // Reply is one server frame: the answer to a command, a push, or, when empty,
 // the server's ping.
 type Reply struct {
@@ -1197,6 +1293,12 @@ type Reply struct {
 	//	*Reply_LobbyInvite
 	//	*Reply_WebpushKey
 	//	*Reply_LobbyList
+	//	*Reply_LobbyMine
+	//	*Reply_QueueJoin
+	//	*Reply_QueueLeave
+	//	*Reply_QueueClaim
+	//	*Reply_QueueCommit
+	//	*Reply_QueueRelease
 	Body          isReply_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1723,6 +1825,60 @@ func (x *Reply) GetLobbyList() *LobbyPage {
 	return nil
 }
 
+func (x *Reply) GetLobbyMine() *LobbyMineReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyMine); ok {
+			return x.LobbyMine
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetQueueJoin() *Ticket {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_QueueJoin); ok {
+			return x.QueueJoin
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetQueueLeave() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_QueueLeave); ok {
+			return x.QueueLeave
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetQueueClaim() *QueueClaimReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_QueueClaim); ok {
+			return x.QueueClaim
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetQueueCommit() *QueueCommitReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_QueueCommit); ok {
+			return x.QueueCommit
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetQueueRelease() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_QueueRelease); ok {
+			return x.QueueRelease
+		}
+	}
+	return nil
+}
+
 type isReply_Body interface {
 	isReply_Body()
 }
@@ -1939,6 +2095,30 @@ type Reply_LobbyList struct {
 	LobbyList *LobbyPage `protobuf:"bytes,70,opt,name=lobby_list,json=lobby.list,proto3,oneof"`
 }
 
+type Reply_LobbyMine struct {
+	LobbyMine *LobbyMineReply `protobuf:"bytes,75,opt,name=lobby_mine,json=lobby.mine,proto3,oneof"`
+}
+
+type Reply_QueueJoin struct {
+	QueueJoin *Ticket `protobuf:"bytes,76,opt,name=queue_join,json=queue.join,proto3,oneof"`
+}
+
+type Reply_QueueLeave struct {
+	QueueLeave *Empty `protobuf:"bytes,77,opt,name=queue_leave,json=queue.leave,proto3,oneof"`
+}
+
+type Reply_QueueClaim struct {
+	QueueClaim *QueueClaimReply `protobuf:"bytes,78,opt,name=queue_claim,json=queue.claim,proto3,oneof"`
+}
+
+type Reply_QueueCommit struct {
+	QueueCommit *QueueCommitReply `protobuf:"bytes,79,opt,name=queue_commit,json=queue.commit,proto3,oneof"`
+}
+
+type Reply_QueueRelease struct {
+	QueueRelease *Empty `protobuf:"bytes,80,opt,name=queue_release,json=queue.release,proto3,oneof"`
+}
+
 func (*Reply_Error) isReply_Body() {}
 
 func (*Reply_Connect) isReply_Body() {}
@@ -2044,6 +2224,18 @@ func (*Reply_LobbyInvite) isReply_Body() {}
 func (*Reply_WebpushKey) isReply_Body() {}
 
 func (*Reply_LobbyList) isReply_Body() {}
+
+func (*Reply_LobbyMine) isReply_Body() {}
+
+func (*Reply_QueueJoin) isReply_Body() {}
+
+func (*Reply_QueueLeave) isReply_Body() {}
+
+func (*Reply_QueueClaim) isReply_Body() {}
+
+func (*Reply_QueueCommit) isReply_Body() {}
+
+func (*Reply_QueueRelease) isReply_Body() {}
 
 type Empty struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4070,7 +4262,9 @@ type RoomCreate struct {
 	// Of a lobby: the type of this user's seat.
 	Type string `protobuf:"bytes,21,opt,name=type,proto3" json:"type,omitempty"`
 	// Of a lobby: what this user keeps with its seat.
-	Data          *MemberData `protobuf:"bytes,22,opt,name=data,proto3" json:"data,omitempty"`
+	Data *MemberData `protobuf:"bytes,22,opt,name=data,proto3" json:"data,omitempty"`
+	// As in room.join.
+	Switch        bool `protobuf:"varint,60,opt,name=switch,proto3" json:"switch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4159,6 +4353,13 @@ func (x *RoomCreate) GetData() *MemberData {
 		return x.Data
 	}
 	return nil
+}
+
+func (x *RoomCreate) GetSwitch() bool {
+	if x != nil {
+		return x.Switch
+	}
+	return false
 }
 
 // RoomGet asks for a room that this user belongs to, or may know of.
@@ -4720,7 +4921,12 @@ type LobbySettings struct {
 	Code *bool `protobuf:"varint,51,opt,name=code,proto3,oneof" json:"code,omitempty"`
 	// While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only
 	// with a capacity of up to 100.
-	Joinable      *bool `protobuf:"varint,52,opt,name=joinable,proto3,oneof" json:"joinable,omitempty"`
+	Joinable *bool `protobuf:"varint,52,opt,name=joinable,proto3,oneof" json:"joinable,omitempty"`
+	// Its exclusive group, such as game or party: a user has one seat in all lobbies of a group. Only the kind or the
+	// application says so, when it is made.
+	Group string `protobuf:"bytes,60,opt,name=group,proto3" json:"group,omitempty"`
+	// Or so many: 1 to 100. As group.
+	GroupSeats    *uint32 `protobuf:"varint,61,opt,name=group_seats,json=groupSeats,proto3,oneof" json:"group_seats,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4907,6 +5113,20 @@ func (x *LobbySettings) GetJoinable() bool {
 		return *x.Joinable
 	}
 	return false
+}
+
+func (x *LobbySettings) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *LobbySettings) GetGroupSeats() uint32 {
+	if x != nil && x.GroupSeats != nil {
+		return *x.GroupSeats
+	}
+	return 0
 }
 
 // SeatType is a team, or a part that some play.
@@ -5383,7 +5603,13 @@ type Lobby struct {
 	// How many more players may join the game.
 	Backfill uint32 `protobuf:"varint,39,opt,name=backfill,proto3" json:"backfill,omitempty"`
 	// 6 letters and digits, if its settings want a code.
-	Code          string `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`
+	Code string `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`
+	// Of a party: the lobby that it has joined last. Its members have seats there, and enter by room.join.
+	Went string `protobuf:"bytes,60,opt,name=went,proto3" json:"went,omitempty"`
+	// And when.
+	WentAt uint64 `protobuf:"varint,62,opt,name=went_at,json=wentAt,proto3" json:"went_at,omitempty"`
+	// Matchmaking has made it.
+	Match         *LobbyMatch `protobuf:"bytes,61,opt,name=match,proto3" json:"match,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5509,6 +5735,27 @@ func (x *Lobby) GetCode() string {
 	return ""
 }
 
+func (x *Lobby) GetWent() string {
+	if x != nil {
+		return x.Went
+	}
+	return ""
+}
+
+func (x *Lobby) GetWentAt() uint64 {
+	if x != nil {
+		return x.WentAt
+	}
+	return 0
+}
+
+func (x *Lobby) GetMatch() *LobbyMatch {
+	if x != nil {
+		return x.Match
+	}
+	return nil
+}
+
 // Seat is a place in a lobby.
 type Seat struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5627,6 +5874,833 @@ func (x *Seat) GetSuccessor() uint32 {
 	return 0
 }
 
+// LobbyMatch says of which match a lobby is.
+type LobbyMatch struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Pool   string                 `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	Region string                 `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
+	// All of its players have joined. If one does not, the lobby ends.
+	Complete      bool `protobuf:"varint,3,opt,name=complete,proto3" json:"complete,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyMatch) Reset() {
+	*x = LobbyMatch{}
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyMatch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyMatch) ProtoMessage() {}
+
+func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyMatch.ProtoReflect.Descriptor instead.
+func (*LobbyMatch) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *LobbyMatch) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *LobbyMatch) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *LobbyMatch) GetComplete() bool {
+	if x != nil {
+		return x.Complete
+	}
+	return false
+}
+
+// LobbyMine asks where this user sits and waits.
+type LobbyMine struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyMine) Reset() {
+	*x = LobbyMine{}
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyMine) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyMine) ProtoMessage() {}
+
+func (x *LobbyMine) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyMine.ProtoReflect.Descriptor instead.
+func (*LobbyMine) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+}
+
+type LobbyMineReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In lobbies that have a group, the oldest first.
+	Seats         []*OwnSeat `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
+	Tickets       []*Ticket  `protobuf:"bytes,2,rep,name=tickets,proto3" json:"tickets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LobbyMineReply) Reset() {
+	*x = LobbyMineReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LobbyMineReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LobbyMineReply) ProtoMessage() {}
+
+func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LobbyMineReply.ProtoReflect.Descriptor instead.
+func (*LobbyMineReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *LobbyMineReply) GetSeats() []*OwnSeat {
+	if x != nil {
+		return x.Seats
+	}
+	return nil
+}
+
+func (x *LobbyMineReply) GetTickets() []*Ticket {
+	if x != nil {
+		return x.Tickets
+	}
+	return nil
+}
+
+// OwnSeat is a lobby in which a user sits.
+type OwnSeat struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	Group         string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OwnSeat) Reset() {
+	*x = OwnSeat{}
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OwnSeat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OwnSeat) ProtoMessage() {}
+
+func (x *OwnSeat) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OwnSeat.ProtoReflect.Descriptor instead.
+func (*OwnSeat) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *OwnSeat) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *OwnSeat) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+// QueueJoin has this user, or its party, wait for a match. While it has a ticket in the pool the answer is that one.
+type QueueJoin struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// One of those that the server was given.
+	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	// A lobby that this user owns: its members are matched as one.
+	Party string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
+	// Texts and numbers by name; at most 1 KiB. A client gives only those that the pool lets it; all others are its token's.
+	Attributes string `protobuf:"bytes,3,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	// Whole milliseconds to the regions of the pool, such as {"eu":35}.
+	Regions string `protobuf:"bytes,4,opt,name=regions,proto3" json:"regions,omitempty"`
+	// How long it waits: 10,000 to 3,600,000; if absent 300,000.
+	TtlMs uint64 `protobuf:"varint,5,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// End a ticket in another pool of the same group for this one. Else such a ticket is ELSEWHERE.
+	Switch        bool `protobuf:"varint,6,opt,name=switch,proto3" json:"switch,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueJoin) Reset() {
+	*x = QueueJoin{}
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueJoin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueJoin) ProtoMessage() {}
+
+func (x *QueueJoin) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueJoin.ProtoReflect.Descriptor instead.
+func (*QueueJoin) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *QueueJoin) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *QueueJoin) GetParty() string {
+	if x != nil {
+		return x.Party
+	}
+	return ""
+}
+
+func (x *QueueJoin) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *QueueJoin) GetRegions() string {
+	if x != nil {
+		return x.Regions
+	}
+	return ""
+}
+
+func (x *QueueJoin) GetTtlMs() uint64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *QueueJoin) GetSwitch() bool {
+	if x != nil {
+		return x.Switch
+	}
+	return false
+}
+
+// QueueLeave ends the ticket of this user, for all who are on it. It declines a match, too.
+type QueueLeave struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Pool          string                 `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueLeave) Reset() {
+	*x = QueueLeave{}
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueLeave) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueLeave) ProtoMessage() {}
+
+func (x *QueueLeave) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueLeave.ProtoReflect.Descriptor instead.
+func (*QueueLeave) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *QueueLeave) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+// Ticket is the place of a user, or a party, in a queue.
+type Ticket struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Pool  string                 `protobuf:"bytes,2,opt,name=pool,proto3" json:"pool,omitempty"`
+	// waiting, matched or ended. It waits again if somebody else does not come to its match.
+	State string   `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	Users []string `protobuf:"bytes,4,rep,name=users,proto3" json:"users,omitempty"`
+	Party string   `protobuf:"bytes,5,opt,name=party,proto3" json:"party,omitempty"`
+	// Since when it waits.
+	Since uint64 `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`
+	// When it ends without a match.
+	Until uint64 `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`
+	// The lobby of its match: join it within 15 s.
+	Room   string `protobuf:"bytes,8,opt,name=room,proto3" json:"room,omitempty"`
+	Region string `protobuf:"bytes,9,opt,name=region,proto3" json:"region,omitempty"`
+	// Its team there.
+	Type string `protobuf:"bytes,10,opt,name=type,proto3" json:"type,omitempty"`
+	// Why it has ended: joined, left, declined, expired, replaced or failed.
+	Reason string `protobuf:"bytes,11,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Only in a claim.
+	Attributes string `protobuf:"bytes,12,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	// Only in a claim.
+	Regions       string `protobuf:"bytes,13,opt,name=regions,proto3" json:"regions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Ticket) Reset() {
+	*x = Ticket{}
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Ticket) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Ticket) ProtoMessage() {}
+
+func (x *Ticket) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Ticket.ProtoReflect.Descriptor instead.
+func (*Ticket) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *Ticket) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Ticket) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *Ticket) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *Ticket) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *Ticket) GetParty() string {
+	if x != nil {
+		return x.Party
+	}
+	return ""
+}
+
+func (x *Ticket) GetSince() uint64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *Ticket) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *Ticket) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Ticket) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *Ticket) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *Ticket) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Ticket) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *Ticket) GetRegions() string {
+	if x != nil {
+		return x.Regions
+	}
+	return ""
+}
+
+// QueueClaim takes the oldest tickets of a pool for 60 s. It is for the application alone, as the next two.
+type QueueClaim struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Pool  string                 `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	// At most 200; if absent 100.
+	Limit         uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueClaim) Reset() {
+	*x = QueueClaim{}
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueClaim) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueClaim) ProtoMessage() {}
+
+func (x *QueueClaim) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueClaim.ProtoReflect.Descriptor instead.
+func (*QueueClaim) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+}
+
+func (x *QueueClaim) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *QueueClaim) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+type QueueClaimReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absent: no ticket waits.
+	Claim         uint64    `protobuf:"varint,1,opt,name=claim,proto3" json:"claim,omitempty"`
+	Until         uint64    `protobuf:"varint,2,opt,name=until,proto3" json:"until,omitempty"`
+	Tickets       []*Ticket `protobuf:"bytes,3,rep,name=tickets,proto3" json:"tickets,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueClaimReply) Reset() {
+	*x = QueueClaimReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueClaimReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueClaimReply) ProtoMessage() {}
+
+func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueClaimReply.ProtoReflect.Descriptor instead.
+func (*QueueClaimReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *QueueClaimReply) GetClaim() uint64 {
+	if x != nil {
+		return x.Claim
+	}
+	return 0
+}
+
+func (x *QueueClaimReply) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *QueueClaimReply) GetTickets() []*Ticket {
+	if x != nil {
+		return x.Tickets
+	}
+	return nil
+}
+
+// QueueCommit makes one match of some tickets of a claim.
+type QueueCommit struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Pool    string                 `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	Claim   uint64                 `protobuf:"varint,2,opt,name=claim,proto3" json:"claim,omitempty"`
+	Tickets []*TicketPick          `protobuf:"bytes,3,rep,name=tickets,proto3" json:"tickets,omitempty"`
+	// One of the pool's, if any.
+	Region        string `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueCommit) Reset() {
+	*x = QueueCommit{}
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueCommit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueCommit) ProtoMessage() {}
+
+func (x *QueueCommit) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueCommit.ProtoReflect.Descriptor instead.
+func (*QueueCommit) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *QueueCommit) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *QueueCommit) GetClaim() uint64 {
+	if x != nil {
+		return x.Claim
+	}
+	return 0
+}
+
+func (x *QueueCommit) GetTickets() []*TicketPick {
+	if x != nil {
+		return x.Tickets
+	}
+	return nil
+}
+
+func (x *QueueCommit) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+// TicketPick is a ticket in a match.
+type TicketPick struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Of its seats.
+	Type          string `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TicketPick) Reset() {
+	*x = TicketPick{}
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TicketPick) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TicketPick) ProtoMessage() {}
+
+func (x *TicketPick) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TicketPick.ProtoReflect.Descriptor instead.
+func (*TicketPick) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+}
+
+func (x *TicketPick) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *TicketPick) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+type QueueCommitReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The lobby of the match.
+	Room          string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueCommitReply) Reset() {
+	*x = QueueCommitReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueCommitReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueCommitReply) ProtoMessage() {}
+
+func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueCommitReply.ProtoReflect.Descriptor instead.
+func (*QueueCommitReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *QueueCommitReply) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+// QueueRelease gives back the tickets of a claim that are in no match.
+type QueueRelease struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Pool          string                 `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	Claim         uint64                 `protobuf:"varint,2,opt,name=claim,proto3" json:"claim,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueRelease) Reset() {
+	*x = QueueRelease{}
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueRelease) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueRelease) ProtoMessage() {}
+
+func (x *QueueRelease) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueRelease.ProtoReflect.Descriptor instead.
+func (*QueueRelease) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *QueueRelease) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *QueueRelease) GetClaim() uint64 {
+	if x != nil {
+		return x.Claim
+	}
+	return 0
+}
+
 // RoomJoin makes this user a member, if the room's settings let it.
 type RoomJoin struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5642,6 +6716,10 @@ type RoomJoin struct {
 	Wait bool `protobuf:"varint,22,opt,name=wait,proto3" json:"wait,omitempty"`
 	// In a lobby: what this user keeps with its seat.
 	Data *MemberData `protobuf:"bytes,23,opt,name=data,proto3" json:"data,omitempty"`
+	// Give up another seat in the lobby's group for this one, once it is taken. Else such a seat is ELSEWHERE.
+	Switch bool `protobuf:"varint,60,opt,name=switch,proto3" json:"switch,omitempty"`
+	// A lobby that this user owns: all of its members get seats, or none.
+	Party string `protobuf:"bytes,61,opt,name=party,proto3" json:"party,omitempty"`
 	// Instead of room: the code of a lobby, as somebody has typed it.
 	Code string `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`
 	// Instead of room: a user whose presence says joinable.
@@ -5656,7 +6734,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5668,7 +6746,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5681,7 +6759,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -5724,6 +6802,20 @@ func (x *RoomJoin) GetData() *MemberData {
 		return x.Data
 	}
 	return nil
+}
+
+func (x *RoomJoin) GetSwitch() bool {
+	if x != nil {
+		return x.Switch
+	}
+	return false
+}
+
+func (x *RoomJoin) GetParty() string {
+	if x != nil {
+		return x.Party
+	}
+	return ""
 }
 
 func (x *RoomJoin) GetCode() string {
@@ -5772,7 +6864,7 @@ type QuickJoin struct {
 
 func (x *QuickJoin) Reset() {
 	*x = QuickJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5784,7 +6876,7 @@ func (x *QuickJoin) String() string {
 func (*QuickJoin) ProtoMessage() {}
 
 func (x *QuickJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5797,7 +6889,7 @@ func (x *QuickJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
 func (*QuickJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *QuickJoin) GetKind() string {
@@ -5841,7 +6933,7 @@ type NewLobby struct {
 
 func (x *NewLobby) Reset() {
 	*x = NewLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5853,7 +6945,7 @@ func (x *NewLobby) String() string {
 func (*NewLobby) ProtoMessage() {}
 
 func (x *NewLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5866,7 +6958,7 @@ func (x *NewLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
 func (*NewLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *NewLobby) GetSettings() *RoomSettings {
@@ -5913,7 +7005,7 @@ type LobbyList struct {
 
 func (x *LobbyList) Reset() {
 	*x = LobbyList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5925,7 +7017,7 @@ func (x *LobbyList) String() string {
 func (*LobbyList) ProtoMessage() {}
 
 func (x *LobbyList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5938,7 +7030,7 @@ func (x *LobbyList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
 func (*LobbyList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *LobbyList) GetKind() string {
@@ -6026,7 +7118,7 @@ type LobbyFilter struct {
 
 func (x *LobbyFilter) Reset() {
 	*x = LobbyFilter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6038,7 +7130,7 @@ func (x *LobbyFilter) String() string {
 func (*LobbyFilter) ProtoMessage() {}
 
 func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6051,7 +7143,7 @@ func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
 func (*LobbyFilter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *LobbyFilter) GetKey() string {
@@ -6091,7 +7183,7 @@ type LobbyPage struct {
 
 func (x *LobbyPage) Reset() {
 	*x = LobbyPage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6103,7 +7195,7 @@ func (x *LobbyPage) String() string {
 func (*LobbyPage) ProtoMessage() {}
 
 func (x *LobbyPage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6116,7 +7208,7 @@ func (x *LobbyPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
 func (*LobbyPage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LobbyPage) GetLobbies() []*ListedLobby {
@@ -6178,7 +7270,7 @@ type ListedLobby struct {
 
 func (x *ListedLobby) Reset() {
 	*x = ListedLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6190,7 +7282,7 @@ func (x *ListedLobby) String() string {
 func (*ListedLobby) ProtoMessage() {}
 
 func (x *ListedLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6203,7 +7295,7 @@ func (x *ListedLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
 func (*ListedLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ListedLobby) GetRoom() string {
@@ -6301,7 +7393,7 @@ type FreeSeats struct {
 
 func (x *FreeSeats) Reset() {
 	*x = FreeSeats{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6313,7 +7405,7 @@ func (x *FreeSeats) String() string {
 func (*FreeSeats) ProtoMessage() {}
 
 func (x *FreeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6326,7 +7418,7 @@ func (x *FreeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
 func (*FreeSeats) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *FreeSeats) GetType() string {
@@ -6356,7 +7448,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6368,7 +7460,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6381,7 +7473,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -6416,7 +7508,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6428,7 +7520,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6441,7 +7533,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -6492,7 +7584,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6504,7 +7596,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6517,7 +7609,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -6575,7 +7667,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6587,7 +7679,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6600,7 +7692,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -6640,7 +7732,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6652,7 +7744,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6665,7 +7757,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -6714,7 +7806,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6726,7 +7818,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6739,7 +7831,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -6800,7 +7892,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6812,7 +7904,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6825,7 +7917,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -6887,7 +7979,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6899,7 +7991,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6912,7 +8004,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -6944,7 +8036,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6956,7 +8048,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6969,7 +8061,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -7044,7 +8136,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7056,7 +8148,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7069,7 +8161,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -7111,7 +8203,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7123,7 +8215,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7136,7 +8228,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -7164,7 +8256,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7176,7 +8268,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7189,7 +8281,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -7238,7 +8330,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7250,7 +8342,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7263,7 +8355,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -7298,7 +8390,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7310,7 +8402,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7323,7 +8415,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -7391,7 +8483,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7403,7 +8495,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7416,7 +8508,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Send) GetRoom() string {
@@ -7506,7 +8598,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7518,7 +8610,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7531,7 +8623,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -7582,7 +8674,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7594,7 +8686,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7607,7 +8699,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Edit) GetRoom() string {
@@ -7666,7 +8758,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7678,7 +8770,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7691,7 +8783,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Delete) GetRoom() string {
@@ -7735,7 +8827,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7747,7 +8839,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7760,7 +8852,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *React) GetRoom() string {
@@ -7819,7 +8911,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7831,7 +8923,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7844,7 +8936,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -7881,7 +8973,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7893,7 +8985,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7906,7 +8998,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Reaction) GetKey() string {
@@ -7944,7 +9036,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7956,7 +9048,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7969,7 +9061,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -8004,7 +9096,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8016,7 +9108,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8029,7 +9121,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -8060,7 +9152,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8072,7 +9164,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8085,7 +9177,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -8130,7 +9222,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8142,7 +9234,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8155,7 +9247,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Append) GetRoom() string {
@@ -8210,7 +9302,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8222,7 +9314,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8235,7 +9327,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -8260,7 +9352,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8272,7 +9364,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8285,7 +9377,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -8337,7 +9429,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8349,7 +9441,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8362,7 +9454,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -8417,7 +9509,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8429,7 +9521,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8442,7 +9534,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -8464,7 +9556,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8476,7 +9568,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8489,7 +9581,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -8525,7 +9617,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8537,7 +9629,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8550,7 +9642,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Cast) GetRoom() string {
@@ -8606,7 +9698,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8618,7 +9710,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8631,7 +9723,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -8689,7 +9781,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8701,7 +9793,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8714,7 +9806,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *History) GetRoom() string {
@@ -8771,7 +9863,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8783,7 +9875,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8796,7 +9888,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -8823,7 +9915,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8835,7 +9927,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8848,7 +9940,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -8870,7 +9962,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8882,7 +9974,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8895,7 +9987,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -8926,7 +10018,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8938,7 +10030,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8951,7 +10043,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Read) GetRoom() string {
@@ -8988,7 +10080,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9000,7 +10092,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9013,7 +10105,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -9041,7 +10133,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9053,7 +10145,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9066,7 +10158,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -9121,7 +10213,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9133,7 +10225,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9146,7 +10238,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -9262,7 +10354,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9274,7 +10366,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9287,7 +10379,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -9328,7 +10420,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9340,7 +10432,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9353,7 +10445,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -9419,7 +10511,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9431,7 +10523,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9444,7 +10536,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -9579,7 +10671,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9591,7 +10683,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9604,7 +10696,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -9786,7 +10878,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9798,7 +10890,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9811,7 +10903,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -9846,7 +10938,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9858,7 +10950,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9871,7 +10963,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -9924,7 +11016,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9936,7 +11028,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9949,7 +11041,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Contact) GetUser() string {
@@ -9976,7 +11068,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9988,7 +11080,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10001,7 +11093,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -10024,7 +11116,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10036,7 +11128,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10049,7 +11141,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -10077,7 +11169,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10089,7 +11181,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10102,7 +11194,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -10139,7 +11231,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10151,7 +11243,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10164,7 +11256,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -10222,7 +11314,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10234,7 +11326,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10247,7 +11339,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Block) GetAdd() []string {
@@ -10289,7 +11381,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10301,7 +11393,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10314,7 +11406,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Publish) GetUser() string {
@@ -10378,7 +11470,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10390,7 +11482,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10403,7 +11495,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -10435,7 +11527,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10447,7 +11539,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10460,7 +11552,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -10495,7 +11587,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10507,7 +11599,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10520,7 +11612,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -10555,7 +11647,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10567,7 +11659,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10580,7 +11672,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -10627,7 +11719,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10639,7 +11731,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10652,7 +11744,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Device) GetProvider() string {
@@ -10685,7 +11777,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10697,7 +11789,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10710,7 +11802,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 type WebpushKeyReply struct {
@@ -10723,7 +11815,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10735,7 +11827,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10748,7 +11840,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -10778,7 +11870,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10790,7 +11882,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10803,7 +11895,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -10856,7 +11948,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10868,7 +11960,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10881,7 +11973,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -10931,7 +12023,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10943,7 +12035,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10956,7 +12048,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -11037,7 +12129,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11049,7 +12141,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11062,7 +12154,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Occupant) GetUser() string {
@@ -11104,7 +12196,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11116,7 +12208,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11129,7 +12221,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -11181,7 +12273,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11193,7 +12285,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11206,7 +12298,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Presence) GetUser() string {
@@ -11324,7 +12416,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11336,7 +12428,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11349,7 +12441,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -11399,7 +12491,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11411,7 +12503,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11424,7 +12516,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -11488,7 +12580,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11500,7 +12592,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11513,7 +12605,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -11583,7 +12675,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11595,7 +12687,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11608,7 +12700,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -11638,7 +12730,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11650,7 +12742,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11663,7 +12755,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -11702,7 +12794,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11714,7 +12806,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11727,7 +12819,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -11768,7 +12860,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11780,7 +12872,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11793,7 +12885,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -11832,14 +12924,16 @@ type Push struct {
 	// Of rooms that the session is in.
 	Append []*AppendPush `protobuf:"bytes,18,rep,name=append,proto3" json:"append,omitempty"`
 	// A list of lobbies that the session watches has changed: all of it.
-	Lobbies       *LobbyPage `protobuf:"bytes,50,opt,name=lobbies,proto3" json:"lobbies,omitempty"`
+	Lobbies *LobbyPage `protobuf:"bytes,50,opt,name=lobbies,proto3" json:"lobbies,omitempty"`
+	// A ticket of this user has changed.
+	Ticket        *Ticket `protobuf:"bytes,60,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11851,7 +12945,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11864,7 +12958,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -11993,6 +13087,13 @@ func (x *Push) GetLobbies() *LobbyPage {
 	return nil
 }
 
+func (x *Push) GetTicket() *Ticket {
+	if x != nil {
+		return x.Ticket
+	}
+	return nil
+}
+
 var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 	{
 		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
@@ -12028,7 +13129,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xa9\x14\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\x8e\x17\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12.\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectH\x00R\aconnect\x12.\n" +
@@ -12091,8 +13192,18 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyH\x00R\vwebpush.key\x126\n" +
 	"\n" +
 	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListH\x00R\n" +
-	"lobby.listB\b\n" +
-	"\x06method\"\xb7\x15\n" +
+	"lobby.list\x126\n" +
+	"\n" +
+	"lobby_mine\x18A \x01(\v2\x14.muster.v1.LobbyMineH\x00R\n" +
+	"lobby.mine\x126\n" +
+	"\n" +
+	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinH\x00R\n" +
+	"queue.join\x129\n" +
+	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveH\x00R\vqueue.leave\x129\n" +
+	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimH\x00R\vqueue.claim\x12<\n" +
+	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitH\x00R\fqueue.commit\x12?\n" +
+	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseH\x00R\rqueue.releaseB\b\n" +
+	"\x06method\"\x9c\x18\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -12157,7 +13268,17 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vwebpush_key\x186 \x01(\v2\x1a.muster.v1.WebpushKeyReplyH\x00R\vwebpush.key\x126\n" +
 	"\n" +
 	"lobby_list\x18F \x01(\v2\x14.muster.v1.LobbyPageH\x00R\n" +
-	"lobby.listB\x06\n" +
+	"lobby.list\x12;\n" +
+	"\n" +
+	"lobby_mine\x18K \x01(\v2\x19.muster.v1.LobbyMineReplyH\x00R\n" +
+	"lobby.mine\x123\n" +
+	"\n" +
+	"queue_join\x18L \x01(\v2\x11.muster.v1.TicketH\x00R\n" +
+	"queue.join\x124\n" +
+	"\vqueue_leave\x18M \x01(\v2\x10.muster.v1.EmptyH\x00R\vqueue.leave\x12>\n" +
+	"\vqueue_claim\x18N \x01(\v2\x1a.muster.v1.QueueClaimReplyH\x00R\vqueue.claim\x12A\n" +
+	"\fqueue_commit\x18O \x01(\v2\x1b.muster.v1.QueueCommitReplyH\x00R\fqueue.commit\x128\n" +
+	"\rqueue_release\x18P \x01(\v2\x10.muster.v1.EmptyH\x00R\rqueue.releaseB\x06\n" +
 	"\x04body\"\a\n" +
 	"\x05Empty\"\xef\x01\n" +
 	"\x05Error\x12\x12\n" +
@@ -12311,7 +13432,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\toccupants\x18\x03 \x03(\v2\x13.muster.v1.OccupantR\toccupants\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\rR\x05count\x12\x12\n" +
 	"\x04more\x18\x05 \x01(\bR\x04more\x12\x12\n" +
-	"\x04mode\x18\x06 \x01(\tR\x04mode\"\x94\x02\n" +
+	"\x04mode\x18\x06 \x01(\tR\x04mode\"\xac\x02\n" +
 	"\n" +
 	"RoomCreate\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1b\n" +
@@ -12321,7 +13442,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x05 \x01(\tR\x04room\x123\n" +
 	"\bdocument\x18\x14 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x12\n" +
 	"\x04type\x18\x15 \x01(\tR\x04type\x12)\n" +
-	"\x04data\x18\x16 \x01(\v2\x15.muster.v1.MemberDataR\x04data\"\x1d\n" +
+	"\x04data\x18\x16 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x16\n" +
+	"\x06switch\x18< \x01(\bR\x06switch\"\x1d\n" +
 	"\aRoomGet\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\"\xb0\x03\n" +
 	"\tRoomState\x12\x12\n" +
@@ -12374,7 +13496,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"\b_keep_msB\r\n" +
 	"\v_keep_bytesB\x0e\n" +
-	"\f_max_members\"\xb8\a\n" +
+	"\f_max_members\"\x84\b\n" +
 	"\rLobbySettings\x12\x1f\n" +
 	"\bcapacity\x18\x01 \x01(\rH\x00R\bcapacity\x88\x01\x01\x12)\n" +
 	"\x05types\x18\x14 \x03(\v2\x13.muster.v1.SeatTypeR\x05types\x12#\n" +
@@ -12401,7 +13523,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\blease_ms\x18* \x01(\x04H\rR\aleaseMs\x88\x01\x01\x12\x1b\n" +
 	"\x06listed\x182 \x01(\bH\x0eR\x06listed\x88\x01\x01\x12\x17\n" +
 	"\x04code\x183 \x01(\bH\x0fR\x04code\x88\x01\x01\x12\x1f\n" +
-	"\bjoinable\x184 \x01(\bH\x10R\bjoinable\x88\x01\x01B\v\n" +
+	"\bjoinable\x184 \x01(\bH\x10R\bjoinable\x88\x01\x01\x12\x14\n" +
+	"\x05group\x18< \x01(\tR\x05group\x12$\n" +
+	"\vgroup_seats\x18= \x01(\rH\x11R\n" +
+	"groupSeats\x88\x01\x01B\v\n" +
 	"\t_capacityB\r\n" +
 	"\v_spectatorsB\t\n" +
 	"\a_lockedB\x0f\n" +
@@ -12420,7 +13545,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\t_lease_msB\t\n" +
 	"\a_listedB\a\n" +
 	"\x05_codeB\v\n" +
-	"\t_joinable\"\\\n" +
+	"\t_joinableB\x0e\n" +
+	"\f_group_seats\"\\\n" +
 	"\bSeatType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1a\n" +
 	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x10\n" +
@@ -12452,7 +13578,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x12\n" +
 	"\x04hold\x18\x05 \x01(\bR\x04hold\x12\x10\n" +
 	"\x03end\x18\x06 \x01(\bR\x03end\x12\x1b\n" +
-	"\tclient_id\x18\a \x01(\tR\bclientId\"\xcd\x02\n" +
+	"\tclient_id\x18\a \x01(\tR\bclientId\"\xa7\x03\n" +
 	"\x05Lobby\x12%\n" +
 	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12\x1a\n" +
 	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x14\n" +
@@ -12467,7 +13593,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\aaddress\x18% \x01(\tR\aaddress\x12\x18\n" +
 	"\x04data\x18& \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x1a\n" +
 	"\bbackfill\x18' \x01(\rR\bbackfill\x12\x12\n" +
-	"\x04code\x182 \x01(\tR\x04code\"\xda\x01\n" +
+	"\x04code\x182 \x01(\tR\x04code\x12\x12\n" +
+	"\x04went\x18< \x01(\tR\x04went\x12\x17\n" +
+	"\awent_at\x18> \x01(\x04R\x06wentAt\x12+\n" +
+	"\x05match\x18= \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\"\xda\x01\n" +
 	"\x04Seat\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
@@ -12477,14 +13606,79 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06public\x18\x15 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x14\n" +
 	"\x05ready\x18\x1e \x01(\bR\x05ready\x12\x14\n" +
 	"\x05owner\x18\x1f \x01(\bR\x05owner\x12\x1c\n" +
-	"\tsuccessor\x18  \x01(\rR\tsuccessor\"\xaa\x02\n" +
+	"\tsuccessor\x18  \x01(\rR\tsuccessor\"T\n" +
+	"\n" +
+	"LobbyMatch\x12\x12\n" +
+	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x16\n" +
+	"\x06region\x18\x02 \x01(\tR\x06region\x12\x1a\n" +
+	"\bcomplete\x18\x03 \x01(\bR\bcomplete\"\v\n" +
+	"\tLobbyMine\"g\n" +
+	"\x0eLobbyMineReply\x12(\n" +
+	"\x05seats\x18\x01 \x03(\v2\x12.muster.v1.OwnSeatR\x05seats\x12+\n" +
+	"\atickets\x18\x02 \x03(\v2\x11.muster.v1.TicketR\atickets\"3\n" +
+	"\aOwnSeat\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\"\xaa\x01\n" +
+	"\tQueueJoin\x12\x12\n" +
+	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
+	"\x05party\x18\x02 \x01(\tR\x05party\x12$\n" +
+	"\n" +
+	"attributes\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\n" +
+	"attributes\x12\x1e\n" +
+	"\aregions\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\aregions\x12\x15\n" +
+	"\x06ttl_ms\x18\x05 \x01(\x04R\x05ttlMs\x12\x16\n" +
+	"\x06switch\x18\x06 \x01(\bR\x06switch\" \n" +
+	"\n" +
+	"QueueLeave\x12\x12\n" +
+	"\x04pool\x18\x01 \x01(\tR\x04pool\"\xb8\x02\n" +
+	"\x06Ticket\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04pool\x18\x02 \x01(\tR\x04pool\x12\x14\n" +
+	"\x05state\x18\x03 \x01(\tR\x05state\x12\x14\n" +
+	"\x05users\x18\x04 \x03(\tR\x05users\x12\x14\n" +
+	"\x05party\x18\x05 \x01(\tR\x05party\x12\x14\n" +
+	"\x05since\x18\x06 \x01(\x04R\x05since\x12\x14\n" +
+	"\x05until\x18\a \x01(\x04R\x05until\x12\x12\n" +
+	"\x04room\x18\b \x01(\tR\x04room\x12\x16\n" +
+	"\x06region\x18\t \x01(\tR\x06region\x12\x12\n" +
+	"\x04type\x18\n" +
+	" \x01(\tR\x04type\x12\x16\n" +
+	"\x06reason\x18\v \x01(\tR\x06reason\x12$\n" +
+	"\n" +
+	"attributes\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\n" +
+	"attributes\x12\x1e\n" +
+	"\aregions\x18\r \x01(\tB\x04\x88\xb5\x18\x01R\aregions\"6\n" +
+	"\n" +
+	"QueueClaim\x12\x12\n" +
+	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\"j\n" +
+	"\x0fQueueClaimReply\x12\x14\n" +
+	"\x05claim\x18\x01 \x01(\x04R\x05claim\x12\x14\n" +
+	"\x05until\x18\x02 \x01(\x04R\x05until\x12+\n" +
+	"\atickets\x18\x03 \x03(\v2\x11.muster.v1.TicketR\atickets\"\x80\x01\n" +
+	"\vQueueCommit\x12\x12\n" +
+	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
+	"\x05claim\x18\x02 \x01(\x04R\x05claim\x12/\n" +
+	"\atickets\x18\x03 \x03(\v2\x15.muster.v1.TicketPickR\atickets\x12\x16\n" +
+	"\x06region\x18\x04 \x01(\tR\x06region\"0\n" +
+	"\n" +
+	"TicketPick\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\"&\n" +
+	"\x10QueueCommitReply\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\"8\n" +
+	"\fQueueRelease\x12\x12\n" +
+	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
+	"\x05claim\x18\x02 \x01(\x04R\x05claim\"\xd8\x02\n" +
 	"\bRoomJoin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04type\x18\x14 \x01(\tR\x04type\x12\x14\n" +
 	"\x05build\x18\x15 \x01(\tR\x05build\x12\x12\n" +
 	"\x04wait\x18\x16 \x01(\bR\x04wait\x12)\n" +
-	"\x04data\x18\x17 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x12\n" +
+	"\x04data\x18\x17 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x16\n" +
+	"\x06switch\x18< \x01(\bR\x06switch\x12\x14\n" +
+	"\x05party\x18= \x01(\tR\x05party\x12\x12\n" +
 	"\x04code\x182 \x01(\tR\x04code\x12\x16\n" +
 	"\x06friend\x183 \x01(\tR\x06friend\x12*\n" +
 	"\x05quick\x184 \x01(\v2\x14.muster.v1.QuickJoinR\x05quick\x12,\n" +
@@ -12957,7 +14151,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\treconnect\x18\x03 \x01(\bR\treconnect\x12$\n" +
 	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\",\n" +
 	"\x12SessionRevokedPush\x12\x16\n" +
-	"\x06reason\x18\x01 \x01(\tR\x06reason\"\xd4\x06\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\"\xff\x06\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -12979,7 +14173,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05ticks\x18\x10 \x03(\v2\x10.muster.v1.TicksR\x05ticks\x12,\n" +
 	"\areacted\x18\x11 \x03(\v2\x12.muster.v1.ReactedR\areacted\x12-\n" +
 	"\x06append\x18\x12 \x03(\v2\x15.muster.v1.AppendPushR\x06append\x12.\n" +
-	"\alobbies\x182 \x01(\v2\x14.muster.v1.LobbyPageR\alobbies*\x8a\x01\n" +
+	"\alobbies\x182 \x01(\v2\x14.muster.v1.LobbyPageR\alobbies\x12)\n" +
+	"\x06ticket\x18< \x01(\v2\x11.muster.v1.TicketR\x06ticket*\x8a\x01\n" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fSTATE_ONLINE\x10\x01\x12\x0e\n" +
@@ -13025,7 +14220,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 127)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 140)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -13076,89 +14271,102 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*LobbyInvite)(nil),               // 46: muster.v1.LobbyInvite
 	(*Lobby)(nil),                     // 47: muster.v1.Lobby
 	(*Seat)(nil),                      // 48: muster.v1.Seat
-	(*RoomJoin)(nil),                  // 49: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 50: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 51: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 52: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 53: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 54: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 55: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 56: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 57: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 58: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 59: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 60: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 61: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 62: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 63: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 64: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 65: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 66: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 67: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 68: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 69: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 70: muster.v1.RoomMember
-	(*Send)(nil),                      // 71: muster.v1.Send
-	(*SendReply)(nil),                 // 72: muster.v1.SendReply
-	(*Edit)(nil),                      // 73: muster.v1.Edit
-	(*Delete)(nil),                    // 74: muster.v1.Delete
-	(*React)(nil),                     // 75: muster.v1.React
-	(*Reacted)(nil),                   // 76: muster.v1.Reacted
-	(*Reaction)(nil),                  // 77: muster.v1.Reaction
-	(*Receipts)(nil),                  // 78: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 79: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 80: muster.v1.Ticks
-	(*Append)(nil),                    // 81: muster.v1.Append
-	(*AppendReply)(nil),               // 82: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 83: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 84: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 85: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 86: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 87: muster.v1.Cast
-	(*CastPush)(nil),                  // 88: muster.v1.CastPush
-	(*History)(nil),                   // 89: muster.v1.History
-	(*Histories)(nil),                 // 90: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 91: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 92: muster.v1.RoomOffset
-	(*Read)(nil),                      // 93: muster.v1.Read
-	(*Conversations)(nil),             // 94: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 95: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 96: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 97: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 98: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 99: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 100: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 101: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 102: muster.v1.MemberChange
-	(*Contact)(nil),                   // 103: muster.v1.Contact
-	(*ContactReply)(nil),              // 104: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 105: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 106: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 107: muster.v1.ContactRow
-	(*Block)(nil),                     // 108: muster.v1.Block
-	(*Publish)(nil),                   // 109: muster.v1.Publish
-	(*PublishReply)(nil),              // 110: muster.v1.PublishReply
-	(*Ack)(nil),                       // 111: muster.v1.Ack
-	(*RoomAck)(nil),                   // 112: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 113: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 114: muster.v1.Device
-	(*WebpushKey)(nil),                // 115: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 116: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 117: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 118: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 119: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 120: muster.v1.Occupant
-	(*DeviceState)(nil),               // 121: muster.v1.DeviceState
-	(*Presence)(nil),                  // 122: muster.v1.Presence
-	(*Self)(nil),                      // 123: muster.v1.Self
-	(*TypingPush)(nil),                // 124: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 125: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 126: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 127: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 128: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 129: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 130: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 131: google.protobuf.FieldOptions
+	(*LobbyMatch)(nil),                // 49: muster.v1.LobbyMatch
+	(*LobbyMine)(nil),                 // 50: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 51: muster.v1.LobbyMineReply
+	(*OwnSeat)(nil),                   // 52: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 53: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 54: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 55: muster.v1.Ticket
+	(*QueueClaim)(nil),                // 56: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 57: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 58: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 59: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 60: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 61: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 62: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 63: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 64: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 65: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 66: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 67: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 68: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 69: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 70: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 71: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 72: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 73: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 74: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 75: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 76: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 77: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 78: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 79: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 80: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 81: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 82: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 83: muster.v1.RoomMember
+	(*Send)(nil),                      // 84: muster.v1.Send
+	(*SendReply)(nil),                 // 85: muster.v1.SendReply
+	(*Edit)(nil),                      // 86: muster.v1.Edit
+	(*Delete)(nil),                    // 87: muster.v1.Delete
+	(*React)(nil),                     // 88: muster.v1.React
+	(*Reacted)(nil),                   // 89: muster.v1.Reacted
+	(*Reaction)(nil),                  // 90: muster.v1.Reaction
+	(*Receipts)(nil),                  // 91: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 92: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 93: muster.v1.Ticks
+	(*Append)(nil),                    // 94: muster.v1.Append
+	(*AppendReply)(nil),               // 95: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 96: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 97: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 98: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 99: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 100: muster.v1.Cast
+	(*CastPush)(nil),                  // 101: muster.v1.CastPush
+	(*History)(nil),                   // 102: muster.v1.History
+	(*Histories)(nil),                 // 103: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 104: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 105: muster.v1.RoomOffset
+	(*Read)(nil),                      // 106: muster.v1.Read
+	(*Conversations)(nil),             // 107: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 108: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 109: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 110: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 111: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 112: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 113: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 114: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 115: muster.v1.MemberChange
+	(*Contact)(nil),                   // 116: muster.v1.Contact
+	(*ContactReply)(nil),              // 117: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 118: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 119: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 120: muster.v1.ContactRow
+	(*Block)(nil),                     // 121: muster.v1.Block
+	(*Publish)(nil),                   // 122: muster.v1.Publish
+	(*PublishReply)(nil),              // 123: muster.v1.PublishReply
+	(*Ack)(nil),                       // 124: muster.v1.Ack
+	(*RoomAck)(nil),                   // 125: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 126: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 127: muster.v1.Device
+	(*WebpushKey)(nil),                // 128: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 129: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 130: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 131: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 132: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 133: muster.v1.Occupant
+	(*DeviceState)(nil),               // 134: muster.v1.DeviceState
+	(*Presence)(nil),                  // 135: muster.v1.Presence
+	(*Self)(nil),                      // 136: muster.v1.Self
+	(*TypingPush)(nil),                // 137: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 138: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 139: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 140: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 141: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 142: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 143: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 144: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	8,   // 0: muster.v1.Command.connect:type_name -> muster.v1.Connect
@@ -13177,203 +14385,221 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	29,  // 13: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	31,  // 14: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	32,  // 15: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	103, // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	105, // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	108, // 18: muster.v1.Command.block:type_name -> muster.v1.Block
-	109, // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	111, // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	113, // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	114, // 22: muster.v1.Command.device:type_name -> muster.v1.Device
+	116, // 16: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	118, // 17: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	121, // 18: muster.v1.Command.block:type_name -> muster.v1.Block
+	122, // 19: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	124, // 20: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	126, // 21: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	127, // 22: muster.v1.Command.device:type_name -> muster.v1.Device
 	34,  // 23: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	35,  // 24: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	71,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
-	89,  // 26: muster.v1.Command.history:type_name -> muster.v1.History
-	49,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	57,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	58,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	59,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	68,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	93,  // 32: muster.v1.Command.read:type_name -> muster.v1.Read
-	94,  // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	98,  // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	84,  // 25: muster.v1.Command.send:type_name -> muster.v1.Send
+	102, // 26: muster.v1.Command.history:type_name -> muster.v1.History
+	62,  // 27: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	70,  // 28: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	71,  // 29: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	72,  // 30: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	81,  // 31: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	106, // 32: muster.v1.Command.read:type_name -> muster.v1.Read
+	107, // 33: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	111, // 34: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	38,  // 35: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	67,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	73,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	74,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	87,  // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	90,  // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	75,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
-	78,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	81,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
-	84,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	66,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	80,  // 36: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	86,  // 37: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	87,  // 38: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	100, // 39: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	103, // 40: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	88,  // 41: muster.v1.Command.react:type_name -> muster.v1.React
+	91,  // 42: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	94,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
+	97,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	79,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
 	43,  // 46: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
 	45,  // 47: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
 	46,  // 48: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	115, // 49: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	52,  // 50: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	7,   // 51: muster.v1.Reply.error:type_name -> muster.v1.Error
-	10,  // 52: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	12,  // 53: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	6,   // 54: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	15,  // 55: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	17,  // 56: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	19,  // 57: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	6,   // 58: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	6,   // 59: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	6,   // 60: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	6,   // 61: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	6,   // 62: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	6,   // 63: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	6,   // 64: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	30,  // 65: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	6,   // 66: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	33,  // 67: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	104, // 68: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	106, // 69: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	6,   // 70: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	110, // 71: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	6,   // 72: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	6,   // 73: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	6,   // 74: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	130, // 75: muster.v1.Reply.push:type_name -> muster.v1.Push
-	36,  // 76: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	36,  // 77: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	72,  // 78: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	99,  // 79: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	36,  // 80: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	6,   // 81: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	36,  // 82: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	36,  // 83: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	69,  // 84: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	96,  // 85: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	95,  // 86: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	6,   // 87: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 88: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	6,   // 89: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	72,  // 90: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	72,  // 91: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	6,   // 92: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	91,  // 93: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	76,  // 94: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	79,  // 95: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	82,  // 96: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	85,  // 97: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	6,   // 98: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	6,   // 99: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	36,  // 100: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	6,   // 101: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	116, // 102: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	54,  // 103: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	55,  // 104: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 105: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	29,  // 106: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	9,   // 107: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	122, // 108: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	30,  // 109: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	123, // 110: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	117, // 111: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	95,  // 112: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	122, // 113: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	122, // 114: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	25,  // 115: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	25,  // 116: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	25,  // 117: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	25,  // 118: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	25,  // 119: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	25,  // 120: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	25,  // 121: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	27,  // 122: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	25,  // 123: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	120, // 124: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	7,   // 125: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	120, // 126: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	39,  // 127: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	37,  // 128: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	42,  // 129: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	39,  // 130: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	37,  // 131: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	47,  // 132: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	39,  // 133: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 134: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	40,  // 135: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	41,  // 136: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	44,  // 137: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	42,  // 138: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	48,  // 139: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	42,  // 140: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	50,  // 141: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	52,  // 142: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	53,  // 143: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	51,  // 144: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	39,  // 145: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	37,  // 146: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	53,  // 147: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	55,  // 148: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	56,  // 149: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	70,  // 150: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	77,  // 151: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	86,  // 152: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	71,  // 153: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	92,  // 154: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	99,  // 155: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	96,  // 156: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	100, // 157: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	97,  // 158: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	80,  // 159: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	100, // 160: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	7,   // 161: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	80,  // 162: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	102, // 163: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	101, // 164: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	77,  // 165: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	76,  // 166: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	47,  // 167: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	39,  // 168: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 169: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	48,  // 170: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	107, // 171: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	107, // 172: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	112, // 173: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	119, // 174: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	118, // 175: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 176: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 177: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 178: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 179: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 180: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	121, // 181: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 182: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	122, // 183: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 184: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 185: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	120, // 186: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	120, // 187: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	126, // 188: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 189: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	122, // 190: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	123, // 191: muster.v1.Push.self:type_name -> muster.v1.Self
-	124, // 192: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	125, // 193: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	127, // 194: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	128, // 195: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	129, // 196: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	117, // 197: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	107, // 198: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	100, // 199: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	96,  // 200: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	88,  // 201: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	80,  // 202: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	76,  // 203: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	83,  // 204: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	54,  // 205: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	131, // 206: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	131, // 207: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	208, // [208:208] is the sub-list for method output_type
-	208, // [208:208] is the sub-list for method input_type
-	208, // [208:208] is the sub-list for extension type_name
-	206, // [206:208] is the sub-list for extension extendee
-	0,   // [0:206] is the sub-list for field type_name
+	128, // 49: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	65,  // 50: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	50,  // 51: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	53,  // 52: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	54,  // 53: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	56,  // 54: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	58,  // 55: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	61,  // 56: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	7,   // 57: muster.v1.Reply.error:type_name -> muster.v1.Error
+	10,  // 58: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	12,  // 59: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	6,   // 60: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	15,  // 61: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	17,  // 62: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	19,  // 63: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	6,   // 64: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	6,   // 65: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	6,   // 66: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	6,   // 67: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	6,   // 68: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	6,   // 69: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	6,   // 70: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	30,  // 71: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	6,   // 72: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	33,  // 73: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	117, // 74: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	119, // 75: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	6,   // 76: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	123, // 77: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	6,   // 78: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	6,   // 79: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	6,   // 80: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	143, // 81: muster.v1.Reply.push:type_name -> muster.v1.Push
+	36,  // 82: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	36,  // 83: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	85,  // 84: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	112, // 85: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	36,  // 86: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	6,   // 87: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	36,  // 88: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	36,  // 89: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	82,  // 90: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	109, // 91: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	108, // 92: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	6,   // 93: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 94: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	6,   // 95: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	85,  // 96: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	85,  // 97: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	6,   // 98: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	104, // 99: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	89,  // 100: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	92,  // 101: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	95,  // 102: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	98,  // 103: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	6,   // 104: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	6,   // 105: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	36,  // 106: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	6,   // 107: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	129, // 108: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	67,  // 109: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	51,  // 110: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	55,  // 111: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	6,   // 112: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	57,  // 113: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	60,  // 114: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	6,   // 115: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	68,  // 116: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 117: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	29,  // 118: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	9,   // 119: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	135, // 120: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	30,  // 121: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	136, // 122: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	130, // 123: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	108, // 124: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	135, // 125: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	135, // 126: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	25,  // 127: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	25,  // 128: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	25,  // 129: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	25,  // 130: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	25,  // 131: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	25,  // 132: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	25,  // 133: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	27,  // 134: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	25,  // 135: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	133, // 136: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	7,   // 137: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	133, // 138: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	39,  // 139: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	37,  // 140: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	42,  // 141: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	39,  // 142: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	37,  // 143: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	47,  // 144: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	39,  // 145: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 146: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	40,  // 147: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	41,  // 148: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	44,  // 149: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	42,  // 150: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	48,  // 151: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	49,  // 152: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	52,  // 153: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	55,  // 154: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	55,  // 155: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	59,  // 156: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	42,  // 157: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	63,  // 158: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	65,  // 159: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	66,  // 160: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	64,  // 161: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	39,  // 162: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	37,  // 163: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	66,  // 164: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	68,  // 165: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	69,  // 166: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	83,  // 167: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	90,  // 168: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	99,  // 169: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	84,  // 170: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	105, // 171: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	112, // 172: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	109, // 173: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	113, // 174: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	110, // 175: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	93,  // 176: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	113, // 177: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 178: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	93,  // 179: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	115, // 180: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	114, // 181: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	90,  // 182: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	89,  // 183: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	47,  // 184: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	39,  // 185: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 186: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	48,  // 187: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	120, // 188: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	120, // 189: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	125, // 190: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	132, // 191: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	131, // 192: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 193: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 194: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 195: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 196: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 197: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	134, // 198: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 199: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	135, // 200: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 201: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 202: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	133, // 203: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	133, // 204: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	139, // 205: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 206: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	135, // 207: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	136, // 208: muster.v1.Push.self:type_name -> muster.v1.Self
+	137, // 209: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	138, // 210: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	140, // 211: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	141, // 212: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	142, // 213: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	130, // 214: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	120, // 215: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	113, // 216: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	109, // 217: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	101, // 218: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	93,  // 219: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	89,  // 220: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	96,  // 221: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	67,  // 222: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	55,  // 223: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	144, // 224: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	144, // 225: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	226, // [226:226] is the sub-list for method output_type
+	226, // [226:226] is the sub-list for method input_type
+	226, // [226:226] is the sub-list for extension type_name
+	224, // [224:226] is the sub-list for extension extendee
+	0,   // [0:224] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -13433,6 +14659,12 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_LobbyInvite)(nil),
 		(*Command_WebpushKey)(nil),
 		(*Command_LobbyList)(nil),
+		(*Command_LobbyMine)(nil),
+		(*Command_QueueJoin)(nil),
+		(*Command_QueueLeave)(nil),
+		(*Command_QueueClaim)(nil),
+		(*Command_QueueCommit)(nil),
+		(*Command_QueueRelease)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{
 		(*Reply_Error)(nil),
@@ -13488,6 +14720,12 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_LobbyInvite)(nil),
 		(*Reply_WebpushKey)(nil),
 		(*Reply_LobbyList)(nil),
+		(*Reply_LobbyMine)(nil),
+		(*Reply_QueueJoin)(nil),
+		(*Reply_QueueLeave)(nil),
+		(*Reply_QueueClaim)(nil),
+		(*Reply_QueueCommit)(nil),
+		(*Reply_QueueRelease)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[12].OneofWrappers = []any{}
@@ -13495,16 +14733,16 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[35].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[36].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[59].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[85].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[94].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[72].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[98].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[107].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   127,
+			NumMessages:   140,
 			NumExtensions: 2,
 			NumServices:   0,
 		},

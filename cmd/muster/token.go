@@ -46,6 +46,10 @@ func tokenCommand() *cobra.Command {
 	cmd.Flags().Var((*listFlag)(&who.Caps), "caps", "the methods the client may use, such as *,publish (default: all but publish and, unless the server has --client-rooms, what makes or changes rooms that last)")
 	cmd.Flags().Var((*listFlag)(&who.Only), "only", "the only rooms that the client has to do with, such as support:*")
 	cmd.Flags().DurationVar(&who.Guest, "guest", 0, "erase the user when it has stayed away for so long")
+	cmd.Flags().Func("attributes", `for matchmaking, such as {"rating":1500}`, func(text string) error {
+		who.Attributes = []byte(text)
+		return nil
+	})
 	cmd.Flags().DurationVar(&ttl, "ttl", time.Hour, "how long the token is valid")
 	return cmd
 }

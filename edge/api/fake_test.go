@@ -17,6 +17,7 @@ import (
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/match"
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/clients/wire"
@@ -212,7 +213,13 @@ func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Acted {
 		now = row.IDTime(in.ID)
 	}
 	var out chat.Output
-	if a.List {
+	if a.Room == "duel" {
+		f.mine(shard, a.App, link.KindRoom, a.Room)
+		out = f.queue(now, in)
+	} else if in.Wire.GetLobbyMine() != nil {
+		f.mine(shard, a.App, link.KindUser, a.User)
+		out = f.step(match.RestoreSeats, "seats of "+a.User, now, in)
+	} else if a.List {
 		f.mine(shard, a.App, link.KindUser, a.User)
 		out = f.step(chat.RestoreList, "list of "+a.User, now, in)
 	} else {

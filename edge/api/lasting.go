@@ -136,6 +136,7 @@ func (a *API) lasting() {
 			"Its id answers EXPIRED for 25 hours. It may be repeated safely.",
 	}, a.endRoom)
 	a.members(tags)
+	a.matchmaking()
 }
 
 func (a *API) members(tags []string) {

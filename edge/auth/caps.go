@@ -27,6 +27,7 @@ var protocol = sync.OnceValue(func() (names []string) {
 var rooms = []string{
 	"room.create", "room.join", "room.quit", "room.add", "room.remove", "room.set", "room.end", "room.mute",
 	"lobby.seat", "lobby.reserve", "lobby.invite",
+	"queue.join", "queue.leave",
 	"send", "edit", "delete", "cast", "react", "append", "scheduled",
 }
 

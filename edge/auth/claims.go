@@ -49,6 +49,8 @@ type Claims struct {
 	Rooms []string        // rooms: rooms the session enters at the start
 	Only  []string        // only: the rooms, or kinds as kind:*, that the bearer is confined to; nil: it is not
 	Guest time.Duration   // guest_ms: the user is erased when it has stayed away for so long
+
+	Attributes json.RawMessage // attributes: texts and numbers for matchmaking, nil if absent
 }
 
 const wantID = "want 1 to 128 of A-Z a-z 0-9 . _ @ + = -"
@@ -57,7 +59,7 @@ const wantID = "want 1 to 128 of A-Z a-z 0-9 . _ @ + = -"
 var known = map[string]uint16{
 	"app": 1 << 1, "dev": 1 << 2, "jti": 1 << 3, "iss": 1 << 4, "aud": 1 << 5, "iat": 1 << 6,
 	"nbf": 1 << 7, "exp": 1 << 8, "caps": 1 << 9, "info": 1 << 10, "watch": 1 << 11, "rooms": 1 << 12,
-	"only": 1 << 13, "guest_ms": 1 << 14,
+	"only": 1 << 13, "guest_ms": 1 << 14, "attributes": 1 << 15,
 }
 
 // payload is the claims as golang-jwt reads and validates them.
@@ -174,6 +176,10 @@ func (c *Claims) set(name string, raw []byte) (err error) {
 		c.Rooms, err = ids(raw, MaxRooms, anyRoom, wantID)
 	case "only":
 		c.Only, err = ids(raw, MaxRooms, roomOrKind, "want a room, or a kind such as support:*")
+	case "attributes":
+		if c.Attributes = slices.Clone(raw); !wire.ValidAttributes(raw) {
+			c.Attributes = nil // the claim may be another service's, and was always ignored
+		}
 	case "guest_ms":
 		c.Guest, err = stay(raw)
 	}

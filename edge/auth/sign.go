@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"muster/clients/wire"
 )
 
 // Sign mints a token of the claims. It refuses claims that Verify would refuse
@@ -39,6 +41,9 @@ func Sign(key Key, c Claims) (string, error) {
 	put("rooms", c.Rooms, c.Rooms != nil)
 	put("only", c.Only, c.Only != nil)
 	put("guest_ms", c.Guest.Milliseconds(), c.Guest != 0)
+	if put("attributes", c.Attributes, c.Attributes != nil); c.Attributes != nil && !wire.ValidAttributes(c.Attributes) {
+		return "", errors.New("auth: attributes: " + wire.WantAttributes)
+	}
 	body[c.userClaim()] = c.User
 	data, err := json.Marshal(body)
 	if err != nil {

@@ -22,6 +22,8 @@ type Caller struct {
 	Watches   int  // the most that a session may watch
 	Backend   bool // an application asks: what it sets belongs to the user, and its lists may be longer
 
+	Attributes string // JSON, as the token says them
+
 	Linearizable bool // a read misses nothing that was acknowledged before; the core may not be able to say
 
 	AnyUser func() bool // all nodes know all that this one knows: see User and Document
@@ -198,7 +200,7 @@ func core[M any](name, http string, of func(*wire.Command) M, check func(Caller,
 		said, _ := proto.Marshal(c) // its texts came as UTF-8
 		return &link.Up{Body: &link.Up_Act{Act: &link.Act{
 			App: from.App, User: from.User, Session: from.Session, Conn: from.Conn,
-			What: &link.Act_Command{Command: said},
+			What: &link.Act_Command{Command: said}, Attributes: from.attributesFor(c),
 		}}}
 	})
 	return l.says(func(c *wire.Command, d *link.Down) *wire.Reply {

@@ -57,7 +57,7 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 		return !slices.ContainsFunc(m.Histories.Rooms, func(at *wire.RoomOffset) bool { return !o.Has(at.Room) })
 	}
 	bringsIn := c.GetRoomAdd() != nil || len(c.GetRoomCreate().GetMembers()) > 0 || c.GetSend().GetUser() != ""
-	bringsIn = bringsIn || c.GetLobbyReserve() != nil || c.GetLobbyInvite() != nil
+	bringsIn = bringsIn || c.GetLobbyReserve() != nil || c.GetLobbyInvite() != nil || partyOf(c) != ""
 	room := Of(c).room
 	return !bringsIn && room != nil && o.Has(room(from, c))
 }

@@ -14,8 +14,8 @@ func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
 		ask := &link.Ask{App: from.App, What: &link.Ask_Viewers{Viewers: from.User}}
 		return []*link.Up{{Shard: link.ShardOf(from.App, link.KindUser, from.User), Body: &link.Up_Ask{Ask: ask}}}
 	}
-	if from.Backend {
-		return nil
+	if asks = askParty(from, c); from.Backend {
+		return asks
 	}
 	var users []string
 	switch m := c.Method.(type) {
@@ -30,7 +30,7 @@ func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
 	case *wire.Command_RoomJoin:
 		users = []string{from.User}
 	default:
-		return nil
+		return asks
 	}
 	var of [link.Shards]*link.Consent
 	for _, user := range users {
@@ -49,5 +49,6 @@ func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
 func Consented(act *link.Act, a *link.Answer) {
 	act.Unwilling = append(act.Unwilling, a.GetUnwilling()...)
 	act.Friends = append(act.Friends, a.GetFriends()...)
+	act.Party = append(act.Party, a.GetParty()...)
 	act.Viewers = a.GetViewers()
 }

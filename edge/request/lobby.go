@@ -7,5 +7,5 @@ func lobbySettings(m *wire.LobbySettings) *Fault {
 	if bad := seatSettings(m); bad != nil {
 		return bad
 	}
-	return nil
+	return groupSettings(m)
 }

@@ -1532,6 +1532,9 @@ components:
         launch:
           description: "While allocating and in the game: names this game. The server of a hook is the user $server/ and this."
           type: string
+        match:
+          $ref: "#/components/schemas/muster.v1.LobbyMatch"
+          description: Matchmaking has made it.
         owner_cause:
           description: "Why the owner has changed last: created, left, disconnected or given."
           type: string
@@ -1549,8 +1552,41 @@ components:
         until:
           description: When ready, countdown and allocating end.
           type: integer
+        went:
+          description: "Of a party: the lobby that it has joined last. Its members have seats there, and enter by room.join."
+          type: string
+        went_at:
+          description: And when.
+          type: integer
       required:
         - capacity
+      type: object
+    muster.v1.LobbyMatch:
+      additionalProperties: true
+      description: LobbyMatch says of which match a lobby is.
+      properties:
+        complete:
+          description: All of its players have joined. If one does not, the lobby ends.
+          type: boolean
+        pool:
+          type: string
+        region:
+          type: string
+      required:
+        - pool
+      type: object
+    muster.v1.LobbyMineReply:
+      additionalProperties: true
+      properties:
+        seats:
+          description: In lobbies that have a group, the oldest first.
+          items:
+            $ref: "#/components/schemas/muster.v1.OwnSeat"
+          type: array
+        tickets:
+          items:
+            $ref: "#/components/schemas/muster.v1.Ticket"
+          type: array
       type: object
     muster.v1.LobbyPage:
       additionalProperties: true
@@ -1600,6 +1636,12 @@ components:
           type: integer
         grace_ms:
           description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+          type: integer
+        group:
+          description: "Its exclusive group, such as game or party: a user has one seat in all lobbies of a group. Only the kind or the application says so, when it is made."
+          type: string
+        group_seats:
+          description: "Or so many: 1 to 100. As group."
           type: integer
         joinable:
           description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
@@ -1667,6 +1709,40 @@ components:
           type: string
       required:
         - user
+      type: object
+    muster.v1.OwnSeat:
+      additionalProperties: true
+      description: OwnSeat is a lobby in which a user sits.
+      properties:
+        group:
+          type: string
+        room:
+          type: string
+      required:
+        - room
+        - group
+      type: object
+    muster.v1.QueueClaimReply:
+      additionalProperties: true
+      properties:
+        claim:
+          description: "Absent: no ticket waits."
+          type: integer
+        tickets:
+          items:
+            $ref: "#/components/schemas/muster.v1.Ticket"
+          type: array
+        until:
+          type: integer
+      type: object
+    muster.v1.QueueCommitReply:
+      additionalProperties: true
+      properties:
+        room:
+          description: The lobby of the match.
+          type: string
+      required:
+        - room
       type: object
     muster.v1.Reacted:
       additionalProperties: true
@@ -2098,6 +2174,52 @@ components:
           type: integer
       required:
         - at
+      type: object
+    muster.v1.Ticket:
+      additionalProperties: true
+      description: Ticket is the place of a user, or a party, in a queue.
+      properties:
+        attributes:
+          description: Only in a claim.
+        id:
+          type: integer
+        party:
+          type: string
+        pool:
+          type: string
+        reason:
+          description: "Why it has ended: joined, left, declined, expired, replaced or failed."
+          type: string
+        region:
+          type: string
+        regions:
+          description: Only in a claim.
+        room:
+          description: "The lobby of its match: join it within 15 s."
+          type: string
+        since:
+          description: Since when it waits.
+          type: integer
+        state:
+          description: waiting, matched or ended. It waits again if somebody else does not come to its match.
+          type: string
+        type:
+          description: Its team there.
+          type: string
+        until:
+          description: When it ends without a match.
+          type: integer
+        users:
+          items:
+            type: string
+          type: array
+      required:
+        - id
+        - pool
+        - state
+        - users
+        - since
+        - until
       type: object
     muster.v1.Ticks:
       additionalProperties: true
@@ -2717,6 +2839,9 @@ paths:
                       description: "A name of at most 64 bytes: push this page when it has changed, at most once a second, as long as the socket lasts. It replaces a list of that name; a session has at most 8."
                       type: string
                   type: object
+                party:
+                  description: "A lobby that this user owns: all of its members get seats, or none."
+                  type: string
                 quick:
                   additionalProperties: false
                   description: "Instead of room: any listed lobby that suits. It needs client_id, which may be 9 minutes old."
@@ -2802,6 +2927,12 @@ paths:
                                   type: integer
                                 grace_ms:
                                   description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                                  type: integer
+                                group:
+                                  description: "Its exclusive group, such as game or party: a user has one seat in all lobbies of a group. Only the kind or the application says so, when it is made."
+                                  type: string
+                                group_seats:
+                                  description: "Or so many: 1 to 100. As group."
                                   type: integer
                                 joinable:
                                   description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
@@ -2913,6 +3044,9 @@ paths:
                   type: object
                 room:
                   type: string
+                switch:
+                  description: Give up another seat in the lobby's group for this one, once it is taken. Else such a seat is ELSEWHERE.
+                  type: boolean
                 type:
                   description: "In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type."
                   type: string
@@ -3274,6 +3408,333 @@ paths:
       summary: Who is online, by pages
       tags:
         - presence
+  /v1/pools/{pool}/claim:
+    post:
+      description: Nobody else is given them for 60 s.
+      operationId: claim-tickets
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: One of the setting pools
+          in: path
+          name: pool
+          required: true
+          schema:
+            description: One of the setting pools
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}$
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: QueueClaim takes the oldest tickets of a pool for 60 s. It is for the application alone, as the next two.
+              properties:
+                limit:
+                  description: At most 200; if absent 100.
+                  type: integer
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.QueueClaimReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Take the oldest tickets, to match them
+      tags:
+        - matchmaking
+  /v1/pools/{pool}/commit:
+    post:
+      description: Repeated while its players come, it names the same lobby.
+      operationId: commit-match
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: One of the setting pools
+          in: path
+          name: pool
+          required: true
+          schema:
+            description: One of the setting pools
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}$
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: QueueCommit makes one match of some tickets of a claim.
+              properties:
+                claim:
+                  type: integer
+                region:
+                  description: One of the pool's, if any.
+                  type: string
+                tickets:
+                  items:
+                    additionalProperties: false
+                    description: TicketPick is a ticket in a match.
+                    properties:
+                      id:
+                        type: integer
+                      type:
+                        description: Of its seats.
+                        type: string
+                    required:
+                      - id
+                    type: object
+                  type: array
+              required:
+                - claim
+                - tickets
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.QueueCommitReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Make a match of claimed tickets
+      tags:
+        - matchmaking
+  /v1/pools/{pool}/release:
+    post:
+      operationId: release-tickets
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: One of the setting pools
+          in: path
+          name: pool
+          required: true
+          schema:
+            description: One of the setting pools
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}$
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: QueueRelease gives back the tickets of a claim that are in no match.
+              properties:
+                claim:
+                  type: integer
+              required:
+                - claim
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Give back the rest of a claim
+      tags:
+        - matchmaking
+  /v1/pools/{pool}/tickets:
+    delete:
+      description: It declines a match, too. It may be repeated safely.
+      operationId: leave-queue
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: One of the setting pools
+          in: path
+          name: pool
+          required: true
+          schema:
+            description: One of the setting pools
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: End a user's ticket
+      tags:
+        - matchmaking
+    post:
+      description: All attributes count. It may be repeated safely.
+      operationId: join-queue
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: One of the setting pools
+          in: path
+          name: pool
+          required: true
+          schema:
+            description: One of the setting pools
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: QueueJoin has this user, or its party, wait for a match. While it has a ticket in the pool the answer is that one.
+              properties:
+                attributes:
+                  description: Texts and numbers by name; at most 1 KiB. A client gives only those that the pool lets it; all others are its token's.
+                party:
+                  description: "A lobby that this user owns: its members are matched as one."
+                  type: string
+                regions:
+                  description: Whole milliseconds to the regions of the pool, such as {"eu":35}.
+                switch:
+                  description: End a ticket in another pool of the same group for this one. Else such a ticket is ELSEWHERE.
+                  type: boolean
+                ttl_ms:
+                  description: "How long it waits: 10,000 to 3,600,000; if absent 300,000."
+                  type: integer
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.Ticket"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Have a user, or its party, wait for a match
+      tags:
+        - matchmaking
   /v1/presence:
     post:
       description: One item per user asked for. A user that is not known is offline; one whose shard cannot say now is unknown; an id that is not valid has an error.
@@ -3508,6 +3969,12 @@ paths:
                         grace_ms:
                           description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
                           type: integer
+                        group:
+                          description: "Its exclusive group, such as game or party: a user has one seat in all lobbies of a group. Only the kind or the application says so, when it is made."
+                          type: string
+                        group_seats:
+                          description: "Or so many: 1 to 100. As group."
+                          type: integer
                         joinable:
                           description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
                           type: boolean
@@ -3585,6 +4052,9 @@ paths:
                       description: The least time between two messages of one member; at most 3,600,000.
                       type: integer
                   type: object
+                switch:
+                  description: As in room.join.
+                  type: boolean
                 type:
                   description: "Of a lobby: the type of this user's seat."
                   type: string
@@ -3912,6 +4382,12 @@ paths:
                           type: integer
                         grace_ms:
                           description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                          type: integer
+                        group:
+                          description: "Its exclusive group, such as game or party: a user has one seat in all lobbies of a group. Only the kind or the application says so, when it is made."
+                          type: string
+                        group_seats:
+                          description: "Or so many: 1 to 100. As group."
                           type: integer
                         joinable:
                           description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
@@ -4341,6 +4817,9 @@ paths:
                       description: "A name of at most 64 bytes: push this page when it has changed, at most once a second, as long as the socket lasts. It replaces a list of that name; a session has at most 8."
                       type: string
                   type: object
+                party:
+                  description: "A lobby that this user owns: all of its members get seats, or none."
+                  type: string
                 quick:
                   additionalProperties: false
                   description: "Instead of room: any listed lobby that suits. It needs client_id, which may be 9 minutes old."
@@ -4426,6 +4905,12 @@ paths:
                                   type: integer
                                 grace_ms:
                                   description: "How long a member who is disconnected keeps its seat: 0 to 900,000, or 9,007,199,254,740,991 for no end; if absent 30,000."
+                                  type: integer
+                                group:
+                                  description: "Its exclusive group, such as game or party: a user has one seat in all lobbies of a group. Only the kind or the application says so, when it is made."
+                                  type: string
+                                group_seats:
+                                  description: "Or so many: 1 to 100. As group."
                                   type: integer
                                 joinable:
                                   description: While it is open and has a free seat, the presence of its members says joinable, and who sees that may join it. Only with a capacity of up to 100.
@@ -4535,6 +5020,9 @@ paths:
                   required:
                     - kind
                   type: object
+                switch:
+                  description: Give up another seat in the lobby's group for this one, once it is taken. Else such a seat is ELSEWHERE.
+                  type: boolean
                 type:
                   description: "In a lobby: of the seat, or spectator; absent: the emptiest that one may choose. A reserved seat keeps its type."
                   type: string
@@ -7099,6 +7587,55 @@ paths:
       summary: Change or cancel a message for later
       tags:
         - rooms that last
+  /v1/users/{id}/seats:
+    get:
+      description: Its seats in lobbies that have a group, and its tickets.
+      operationId: user-seats
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user: printable text of up to 128 bytes, / as %2F"
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user: printable text of up to 128 bytes, / as %2F"
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.LobbyMineReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Where a user sits and waits
+      tags:
+        - matchmaking
   /v1/users/{id}/status:
     post:
       description: The status is the claim "manual". Any state but invisible makes an invisible user visible again.

@@ -1,0 +1,72 @@
+package actors
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/match"
+	"muster/actors/presence"
+	"muster/clients/wire"
+)
+
+// What the shard does for the cores of package match.
+
+func seatsOf(k core.Key) core.Actor { return core.Actor{Kind: chat.SeatsKind, Key: k} }
+
+// matchKind is the kind of actor that answers a command of package match; "": it is none of them.
+func matchKind(c *wire.Command) string {
+	switch c.Method.(type) {
+	case *wire.Command_LobbyMine:
+		return chat.SeatsKind
+	case *wire.Command_QueueJoin, *wire.Command_QueueLeave, *wire.Command_QueueClaim, *wire.Command_QueueCommit,
+		*wire.Command_QueueRelease:
+		return chat.QueueKind
+	}
+	return ""
+}
+
+// askParty answers who is in a party.
+func (s *shardActor) askParty(answer *link.Answer, app string, p *link.Party) {
+	k := core.Key{App: app, User: p.GetRoom()}
+	if !s.holds(k, link.KindRoom) {
+		answer.Code, answer.Message = link.Code_BAD_REQUEST, "no such room in this shard"
+		return
+	}
+	all, r := chat.Party(k.User, ownRows{s, roomOf(k)}, &chat.Input{User: p.User, Backend: p.Backend})
+	answer.Code, answer.Message = link.Code(r.Code), r.Message
+	answer.Party = list(all, func(to *link.Companion, c *chat.Companion) {
+		to.User, to.Attributes = c.User, c.Attributes
+	})
+}
+
+func companions(act *link.Act) (all []chat.Companion) {
+	for _, c := range act.GetParty() {
+		all = append(all, chat.Companion{User: c.User, Attributes: c.Attributes})
+	}
+	return all
+}
+
+// forgetSeats has the seats and tickets of a user who is erased go.
+func (s *shardActor) forgetSeats(p *proposal, k core.Key, now time.Time) {
+	if match.Holds(ownRows{s, seatsOf(k)}) {
+		s.proposeTold(p, listOf(k), seatsOf(k), &chat.Told{What: &chat.Told_Erased{Erased: true}}, now)
+	}
+}
+
+// TicketChanges are what is counted of tickets: a state, or why one has ended.
+var TicketChanges = [...]string{"waiting", "matched", "joined", "left", "declined", "expired", "replaced", "failed"}
+
+// proposeTickets counts changes of tickets, and stores them as events if the entries of the pool's lobbies are events.
+func (s *shardActor) proposeTickets(p *proposal, pool core.Key, tickets []*wire.Ticket, now time.Time) {
+	for _, t := range tickets {
+		s.node.stats.Tickets[slices.Index(TicketChanges[:], cmp.Or(t.Reason, t.State))].Add(1)
+		if rules := s.node.cfg.Pools[pool.User]; rules != nil && s.node.hasEvents(rules.Kind) {
+			s.proposeEvent(p, core.Key{App: pool.App, User: t.Users[0]},
+				presence.Event{Type: "queue.ticket", At: now, JSON: string(t.AppendJSON(nil))})
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package match
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/lobby"
+	"muster/clients/wire"
+)
+
+// Seats knows where a user sits and waits. It is in the user's shard, and has a row for each lobby and each pool that
+// holds something for the user, and no other.
+type Seats struct{ chat.Stay }
+
+// RestoreSeats makes one. It holds nothing in memory.
+func RestoreSeats(string, core.Rows, uint64) chat.Actor { return &Seats{} }
+
+// holdRow is by the id of a lobby, which has a colon, or the name of a pool, which has none.
+func holdRow(holder string) core.Row { return core.Row{Kind: 'h', ID: holder} }
+
+type hold struct {
+	*lobby.Holding
+	holder string
+}
+
+func (h hold) switching() bool { return h.Switch && h.Stage == lobby.Holding_CLAIMED }
+
+// holdsOf are those of a user, the oldest first.
+func holdsOf(rows core.Rows) (all []hold) {
+	rows.Each(holdRow(""), holdRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
+		h := hold{&lobby.Holding{}, at.ID}
+		read(h.Holding)
+		all = append(all, h)
+		return true
+	})
+	slices.SortFunc(all, func(a, b hold) int { return cmp.Compare(a.Order, b.Order) })
+	return all
+}
+
+// Holds reports that a user has a seat or a ticket, or is about to.
+func Holds(rows core.Rows) bool { return len(holdsOf(rows)) > 0 }
+
+// Mine is where a user sits and waits, the oldest first.
+func Mine(rows core.Rows) *wire.LobbyMineReply {
+	mine := &wire.LobbyMineReply{}
+	for _, h := range holdsOf(rows) {
+		switch {
+		case h.Stage != lobby.Holding_TAKEN:
+		case h.Ticket != nil:
+			mine.Tickets = append(mine.Tickets, h.Ticket)
+		default:
+			mine.Seats = append(mine.Seats, &wire.OwnSeat{Room: h.holder, Group: h.Group})
+		}
+	}
+	return mine
+}
+
+// Step implements chat.Actor.
+func (u *Seats) Step(now time.Time, in *chat.Input, rows core.Rows) (out chat.Output) {
+	u.Use(now, in)
+	s, said := seating{holdsOf(rows), &out}, hold{in.Told.GetHold(), in.From}
+	switch {
+	case in.Wire != nil:
+		out.Reply.Wire = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: Mine(rows)}}
+	case in.Told.GetErased():
+		s.erase()
+	case said.Holding == nil:
+	case said.Stage == lobby.Holding_CLAIMED:
+		s.claim(said)
+	case said.Stage == lobby.Holding_TAKEN:
+		s.take(said)
+	default:
+		s.free(said)
+	}
+	return out
+}
+
+// seating is one input under way.
+type seating struct {
+	all []hold
+	out *chat.Output
+}
+
+// rivals are the other holds that count against the limit of one.
+func (s seating) rivals(h hold) []hold {
+	return slices.DeleteFunc(slices.Clone(s.all), func(o hold) bool {
+		return o.holder == h.holder || o.Group != h.Group || (o.Ticket == nil) != (h.Ticket == nil)
+	})
+}
+
+func taken(holds []hold) []hold {
+	return slices.DeleteFunc(slices.Clone(holds), func(h hold) bool { return h.Stage != lobby.Holding_TAKEN })
+}
+
+// stored is the hold that a tell is about, unless that is gone.
+func (s seating) stored(said hold) (hold, bool) {
+	i := slices.IndexFunc(s.all, func(h hold) bool { return h.holder == said.holder && h.Number == said.Number })
+	if i < 0 {
+		return hold{}, false
+	}
+	return s.all[i], true
+}
+
+func (s seating) claim(h hold) {
+	switch rivals := s.rivals(h); {
+	case len(rivals) >= int(h.Most) && !h.Switch:
+		s.tell(h, &lobby.Verdict{What: lobby.Verdict_ELSEWHERE, Holder: rivals[0].holder})
+	case len(rivals)-len(taken(rivals)) >= int(h.Most):
+		s.tell(h, &lobby.Verdict{What: lobby.Verdict_BUSY})
+	default:
+		h.Holding = proto.CloneOf(h.Holding)
+		if len(s.all) > 0 {
+			h.Order = s.all[len(s.all)-1].Order + 1
+		}
+		s.put(h)
+		s.tell(h, &lobby.Verdict{What: lobby.Verdict_GRANTED})
+	}
+}
+
+// take notes that a hold is for good, or what has become of a ticket. Only now does another one go for it.
+func (s seating) take(said hold) {
+	h, known := s.stored(said)
+	if !known {
+		return
+	}
+	if h.switching() {
+		// those that are to replace one will see to that themselves
+		rivals := slices.DeleteFunc(s.rivals(h), hold.switching)
+		old := taken(rivals)
+		for _, o := range old[:min(len(old), max(0, len(rivals)+1-int(h.Most)))] {
+			s.release(o, lobby.Verdict_REPLACED)
+		}
+	}
+	h.Stage, h.Ticket = lobby.Holding_TAKEN, said.Ticket
+	s.put(h)
+	s.push(said.Ticket)
+}
+
+func (s seating) free(said hold) {
+	if h, known := s.stored(said); known {
+		s.drop(h)
+	}
+	s.push(said.Ticket)
+	for _, h := range s.all {
+		if h.Ticket.GetParty() == said.holder {
+			s.tell(h, &lobby.Verdict{What: lobby.Verdict_LEFT})
+		}
+	}
+}
+
+// erase forgets a user. Its lobbies are told by its list of conversations, with the other rooms.
+func (s seating) erase() {
+	for _, h := range s.all {
+		if s.drop(h); h.Ticket != nil {
+			s.tell(h, &lobby.Verdict{What: lobby.Verdict_LEFT})
+		}
+	}
+}
+
+func (s seating) release(h hold, why lobby.Verdict_What) {
+	s.drop(h)
+	s.tell(h, &lobby.Verdict{What: why})
+}
+
+func (s seating) put(h hold) {
+	s.out.Puts = append(s.out.Puts, core.Put{Row: holdRow(h.holder), Value: h.Holding})
+}
+
+func (s seating) drop(h hold) { s.out.Puts = append(s.out.Puts, core.Put{Row: holdRow(h.holder)}) }
+
+func (s seating) tell(h hold, v *lobby.Verdict) {
+	kind := chat.RoomKind
+	if h.Ticket != nil {
+		kind = chat.QueueKind
+	}
+	v.Number = h.Number
+	s.out.Tell(kind, h.holder, &chat.Told{What: &chat.Told_Verdict{Verdict: v}})
+}
+
+// push tells the user's sessions of a ticket, unless that has never waited.
+func (s seating) push(t *wire.Ticket) {
+	if t.GetState() != "" {
+		s.out.Alone = &wire.Push{Ticket: t}
+	}
+}

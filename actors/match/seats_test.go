@@ -1,0 +1,140 @@
+package match
+
+import (
+	"testing"
+	"time"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+)
+
+const (
+	join     = `{"room.join":{}}`
+	switches = `{"room.join":{"switch":true}}`
+	quit     = `{"room.quit":{}}`
+)
+
+func TestSecondSeatIsElsewhere(t *testing.T) {
+	w := newWorld()
+	w.open(t, "game:a", "ann", "bob")
+	w.open(t, "game:b", "cid")
+	w.open(t, "party:p", "bob") // another group
+	w.wantElsewhere(t, "bob", "game:b", join, `{"room":"game:a","user":"bob"}`)
+	w.wantSeats(t, "game:b", "cid")
+	if role := w.want(t, core.OK, "bob", "game:b", switches).GetRoomJoin().GetRole(); role != "member" {
+		t.Errorf("Bob is answered as %q", role)
+	}
+	w.wantSeats(t, "game:a", "ann")
+	w.wantSeats(t, "game:b", "bob cid")
+	w.want(t, core.OK, "bob", "game:b", quit)
+	w.want(t, core.OK, "bob", "party:p", `{"room.end":{}}`)
+	if rows := w.rowsOf("bob"); len(rows) != 0 {
+		t.Errorf("Bob sits nowhere, and has the rows %v", rows)
+	}
+}
+
+func TestSwitchToAFullLobbyKeepsTheSeat(t *testing.T) {
+	w := newWorld()
+	w.open(t, "game:a", "ann")
+	w.open(t, "game:b", "b", "c", "d", "e")
+	w.want(t, core.Full, "ann", "game:b", switches)
+	w.wantSeats(t, "game:a", "ann")
+}
+
+func TestSeveralSeatsInAGroup(t *testing.T) {
+	w := newWorld()
+	w.open(t, "case:z", "c1", "agent")
+	w.open(t, "case:y", "c2", "agent")
+	w.open(t, "case:x", "c3")
+	w.want(t, core.Elsewhere, "", "case:x", `{"room.add":{"users":["agent"]}}`)
+	w.want(t, core.OK, "agent", "case:x", switches)
+	w.wantSeats(t, "case:z", "c1") // the oldest
+	if mine := Mine(w.rowsOf("agent")).Seats; len(mine) != 2 || mine[0].Room != "case:y" || mine[1].Room != "case:x" {
+		t.Errorf("the agent sits in %v", mine)
+	}
+}
+
+func TestRefusedCreateMakesNoLobby(t *testing.T) {
+	w := newWorld()
+	w.open(t, "game:a", "ann")
+	w.want(t, core.Elsewhere, "ann", "game:b", `{"room.create":{"members":["bob"]}}`)
+	if l := w.lobby("game:b"); l != nil || len(w.rowsOf("bob")) > 0 {
+		t.Fatalf("there is %v, and Bob has %v", l, w.rowsOf("bob"))
+	}
+	r := w.want(t, core.OK, "ann", "game:b", `{"room.create":{"switch":true,"members":["bob"]}}`).GetRoomCreate()
+	if r.Role != "owner" || r.Members != 2 {
+		t.Errorf("made: %v", r)
+	}
+	w.wantSeats(t, "game:a", "")
+}
+
+func TestClientsChooseNoGroup(t *testing.T) {
+	w := newWorld()
+	w.want(t, core.Denied, "ann", "game:a", `{"room.create":{"settings":{"lobby":{"group":"mine"}}}}`)
+	w.open(t, "game:a", "ann")
+	w.want(t, core.Denied, "", "game:a", `{"room.set":{"settings":{"lobby":{"group_seats":9}}}}`)
+}
+
+func TestPendingSeatCountsAndIsGivenUp(t *testing.T) {
+	w := newWorld()
+	w.open(t, "game:a", "ann")
+	w.open(t, "game:b", "b", "c", "d")
+	w.send("ann", "game:b", switches)
+	w.carry(0)
+	w.wantSeats(t, "game:b", "ann:pending b c d")
+	if r := w.send("eve", "game:b", join).reply; r.Code != core.Full {
+		t.Errorf("Eve is told %+v", r)
+	}
+	w.actor(name{chat.RoomKind, "game:b"}).waiting = nil // her edge has given up
+	w.tick(10 * time.Second)
+	w.settle()
+	w.wantSeats(t, "game:b", "b c d")
+	w.wantSeats(t, "game:a", "ann")
+}
+
+func TestRefusedJoinKeepsItsReservation(t *testing.T) {
+	w := newWorld()
+	w.open(t, "game:a", "ann")
+	w.open(t, "game:b", "bob")
+	w.want(t, core.OK, "bob", "game:b", `{"lobby.reserve":{"users":["ann"]}}`)
+	w.want(t, core.Elsewhere, "ann", "game:b", join)
+	w.wantSeats(t, "game:b", "ann:reserved bob")
+	w.want(t, core.OK, "ann", "game:b", switches)
+}
+
+func TestPartyJoinsAsOne(t *testing.T) {
+	const together = `{"room.join":{"party":"party:p"}}`
+	w := newWorld()
+	w.open(t, "party:p", "ann", "bob", "cid")
+	w.open(t, "game:small", "x", "y")
+	w.open(t, "game:b", "z")
+	w.open(t, "game:old", "cid")
+	w.want(t, core.Denied, "bob", "game:b", together)
+	w.want(t, core.NotMember, "x", "game:b", together)
+	w.want(t, core.Full, "ann", "game:small", together)
+	w.wantElsewhere(t, "ann", "game:b", together, `{"room":"game:old","user":"cid"}`)
+	w.want(t, core.OK, "z", "game:b", `{"room.remove":{"users":["bob"],"ban":true}}`)
+	w.want(t, core.Banned, "ann", "game:b", together)
+	w.wantSeats(t, "game:b", "z")
+	if went := w.lobby("party:p").Went; went != "" {
+		t.Errorf("the party went to %s", went)
+	}
+	w.want(t, core.OK, "x", "game:small", quit)
+	w.want(t, core.OK, "ann", "game:small", `{"room.join":{"party":"party:p","switch":true}}`)
+	w.wantSeats(t, "game:small", "ann bob cid y")
+	w.wantSeats(t, "game:old", "")
+	if went := w.lobby("party:p").Went; went != "game:small" {
+		t.Errorf("the party went to %q", went)
+	}
+}
+
+func TestPartyComesOnlyWhereItsMembersMay(t *testing.T) {
+	const together = `{"room.join":{"party":"party:p"}}`
+	w := newWorld()
+	w.open(t, "party:p", "ann", "bob")
+	w.want(t, core.OK, "x", "game:a", `{"room.create":{"members":["ann"],"settings":{"join":"invite"}}}`)
+	w.want(t, core.Denied, "ann", "game:a", together)
+	w.want(t, core.OK, "x", "game:a", `{"lobby.invite":{"users":["bob"]}}`)
+	w.want(t, core.OK, "ann", "game:a", together)
+	w.wantSeats(t, "game:a", "ann bob x")
+}

@@ -1,0 +1,272 @@
+package match
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/lobby"
+	"muster/clients/wire"
+	"muster/cluster/injected"
+)
+
+// Users join, switch, travel in parties and queue, while what is told is late and overtakes what others tell, and
+// actors die. The checkers know only what members and the application are told.
+
+var checkers = injected.Checkers{
+	{Name: "one person, one seat", Says: "too many"},
+	{Name: "a switch leaves a seat", Says: "has lost its seat"},
+	{Name: "a party is whole", Says: "a part of"},
+	{Name: "a user knows its seats", Says: "thinks"},
+	{Name: "tickets end", Says: "is left"},
+	{Name: "a ticket has one match", Says: "two matches"},
+}
+
+var (
+	simUsers = []string{"u0", "u1", "u2", "u3", "u4"}
+	simRooms = []string{"game:a", "game:b", "game:c", "case:a", "case:b", "case:c"}
+	simPools = []string{"q", "other"}
+)
+
+type sim struct {
+	*world
+	rnd     *rand.Rand
+	members map[string][]string // rooms by user, as entries have said
+	left    map[string]bool     // user and group: it has given up a seat, or was made to, since it last got one
+	matches map[string]string   // by ticket
+	said    string
+}
+
+func (s *sim) fail(format string, args ...any) {
+	if s.said == "" {
+		s.said = fmt.Sprintf(format, args...)
+	}
+}
+
+func (s *sim) group(room string) (string, int) {
+	l := s.kinds[wire.KindOf(room)].Lobby
+	return l.Group, max(1, int(l.GetGroupSeats()))
+}
+
+// seatsBeside are the rooms of a user in the group of a room.
+func (s *sim) seatsBeside(user, room string) []string {
+	group, _ := s.group(room)
+	return slices.DeleteFunc(slices.Clone(s.members[user]), func(r string) bool {
+		other, _ := s.group(r)
+		return other != group
+	})
+}
+
+// hear follows the entries of a step.
+func (s *sim) hear(a *actor, in *chat.Input, out *chat.Output) {
+	for _, t := range out.Tickets {
+		key := fmt.Sprint(t.Pool, t.Id)
+		if t.State == matched && s.matches[key] != "" {
+			s.fail("ticket %d has two matches", t.Id)
+		}
+		s.matches[key] = t.Room
+	}
+	for _, e := range out.Said {
+		for _, c := range e.Members {
+			s.change(a.id, c)
+		}
+		for _, user := range simUsers {
+			if e.Ended {
+				s.change(a.id, &wire.MemberChange{User: user})
+			}
+		}
+	}
+	if r := out.Reply.Wire.GetRoomJoin(); r != nil && !out.Wait {
+		for _, c := range in.Party {
+			if !slices.Contains(s.members[c.User], a.id) {
+				s.fail("only a part of the party has joined %s", a.id)
+			}
+		}
+	}
+}
+
+func (s *sim) change(room string, c *wire.MemberChange) {
+	group, _ := s.group(room)
+	switch was := slices.Contains(s.members[c.User], room); {
+	case c.Role != "" && !was:
+		s.members[c.User] = append(s.members[c.User], room)
+	case c.Role == "" && was:
+		s.members[c.User] = slices.DeleteFunc(s.members[c.User], func(r string) bool { return r == room })
+		if c.Reason != replaced {
+			s.left[c.User+group] = true
+		} else if len(s.seatsBeside(c.User, room)) == 0 && !s.left[c.User+group] {
+			s.fail("%s has lost its seat in %s for none", c.User, room)
+		}
+	}
+}
+
+func pick[T any](s *sim, from []T) T { return from[s.rnd.IntN(len(from))] }
+
+func (s *sim) act() {
+	user, room, moves := pick(s, simUsers), pick(s, simRooms), s.rnd.IntN(3) > 0
+	party := pick(s, []string{"", "", "party:p"})
+	if party != "" {
+		user = "u0"
+	}
+	switch what := s.rnd.IntN(100); {
+	case what < 12:
+		s.send(user, room, fmt.Sprintf(`{"room.join":{"switch":%v,"party":%q}}`, moves, party))
+	case what < 14:
+		s.send(user, room, quit)
+	case what < 15:
+		s.send("", room, fmt.Sprintf(`{"room.add":{"users":[%q,%q]}}`, user, pick(s, simUsers)))
+	case what < 19:
+		join := fmt.Sprintf(`{"queue.join":{"switch":%v,"party":%q,"ttl_ms":40000}}`, moves, party)
+		s.send(user, pick(s, simPools), join)
+	case what < 20:
+		s.send(user, pick(s, simPools), leaves)
+	case what < 28:
+		if t := s.ticket(user); t.GetState() == matched {
+			s.send(user, t.Room, pick(s, []string{switches, switches, switches, join, quit}))
+		}
+	case what < 33:
+		pick(s, s.all).kill()
+	case what < 38:
+		s.tick(pick(s, []time.Duration{100, 100, 300, 1000, 1000, 11_000}) * time.Millisecond)
+	case len(s.lines) > 0:
+		s.carry(s.rnd.IntN(len(s.lines)))
+	}
+}
+
+// rest lets all arrive, and compares what users and lobbies know.
+func (s *sim) rest() {
+	s.settle()
+	clear(s.left)
+	for _, user := range simUsers {
+		var thinks []string
+		mine := Mine(s.rowsOf(user))
+		for _, seat := range mine.Seats {
+			thinks = append(thinks, seat.Room)
+		}
+		for _, room := range s.members[user] {
+			if _, most := s.group(room); len(s.seatsBeside(user, room)) > most {
+				s.fail("%s has too many seats: %v", user, s.members[user])
+			}
+		}
+		slices.Sort(thinks)
+		if slices.Sort(s.members[user]); !slices.Equal(thinks, s.members[user]) ||
+			len(s.rowsOf(user)) != len(thinks)+len(mine.Tickets) {
+			s.fail("%s thinks %v in %d rows, and sits in %v", user, mine, len(s.rowsOf(user)), s.members[user])
+		}
+		tickets := 0
+		for _, pool := range simPools {
+			if RestoreQueue(pool, s.actor(name{chat.QueueKind, pool}).rows, 1).(*Queue).byUser[user] != nil {
+				tickets++
+			}
+		}
+		if tickets > 1 {
+			s.fail("%s has too many tickets", user)
+		} else if tickets != len(mine.Tickets) {
+			s.fail("%s thinks %v, and has %d tickets", user, mine, tickets)
+		}
+	}
+}
+
+func simulate(seed uint64, bug func(*actor, *chat.Input, *chat.Output)) string {
+	s := &sim{
+		world: pool("max=4 min=4..2 widen_ms=2000 team=red team=blue"), rnd: rand.New(rand.NewPCG(seed, 0)),
+		members: map[string][]string{}, left: map[string]bool{}, matches: map[string]string{},
+	}
+	s.bug, s.watch = bug, s.hear
+	for _, room := range simRooms {
+		s.send("", room, `{"room.create":{}}`)
+	}
+	s.send("u0", "party:p", `{"room.create":{"members":["u1"]}}`)
+	for range 6 {
+		s.rest()
+		for range 120 {
+			s.act()
+		}
+	}
+	for _, a := range s.all {
+		a.kill()
+	}
+	for range 6 {
+		s.rest()
+		s.tick(20 * time.Second)
+	}
+	s.rest()
+	for _, pool := range simPools {
+		if a := s.actor(name{chat.QueueKind, pool}); len(a.rows) > 1 || a.alarm != 0 {
+			s.fail("something is left of the tickets of %s", pool)
+		}
+	}
+	return s.said
+}
+
+func TestSim(t *testing.T) {
+	from, to, _ := injected.Seeds(t, 200)
+	for seed := from; seed <= to; seed++ {
+		if said := simulate(seed, nil); said != "" {
+			t.Fatalf("%s\n%s", said, injected.Replay(t, "actors/match", seed))
+		}
+	}
+}
+
+func defect(name, in, by string, bug func(*actor, *chat.Input, *chat.Output)) injected.Bug {
+	return injected.Bug{Name: name, In: in, By: by, Within: 100, Sample: 50,
+		Try: func(_ *testing.T, seed uint64) (checker, said string) {
+			if said := simulate(seed, bug); said != "" {
+				return checkers.Of(said), said
+			}
+			return "", ""
+		}}
+}
+
+func untold(lost func(*chat.Told) bool) func(*actor, *chat.Input, *chat.Output) {
+	return func(_ *actor, _ *chat.Input, out *chat.Output) {
+		out.Tells = slices.DeleteFunc(out.Tells, func(t chat.Tell) bool { return lost(t.What) })
+	}
+}
+
+var defects = []injected.Bug{
+	defect("the old seat is not released", "seats", "one person, one seat", untold(func(t *chat.Told) bool {
+		return t.GetVerdict().GetWhat() == lobby.Verdict_REPLACED
+	})),
+	defect("the old seat is released when the new one is claimed", "seats", "a switch leaves a seat",
+		func(a *actor, in *chat.Input, out *chat.Output) {
+			s, h := seating{holdsOf(a.rows), out}, hold{in.Told.GetHold(), in.From}
+			if h.GetSwitch() && h.Ticket == nil && h.Most == 1 {
+				for _, old := range taken(s.rivals(h)) {
+					s.release(old, lobby.Verdict_REPLACED)
+				}
+			}
+		}),
+	defect("a lobby does not say that a seat is free", "lobby", "a user knows its seats",
+		untold(func(t *chat.Told) bool {
+			return t.GetHold().GetStage() == lobby.Holding_FREED && t.GetHold().Ticket == nil
+		})),
+	defect("a join is answered while seats are pending", "lobby", "a party is whole",
+		func(_ *actor, in *chat.Input, out *chat.Output) {
+			if out.Wait && in.Wire.GetRoomJoin() != nil {
+				out.Wait, out.Reply.Wire = false, &wire.Reply{Body: &wire.Reply_RoomJoin{RoomJoin: &wire.RoomState{}}}
+			}
+		}),
+	defect("a queue stores no alarm", "queue", "tickets end", func(a *actor, _ *chat.Input, out *chat.Output) {
+		if a.kind == chat.QueueKind {
+			out.Due = 0
+		}
+	}),
+	defect("a match is told and not stored", "queue", "a ticket has one match",
+		func(a *actor, in *chat.Input, out *chat.Output) {
+			if a.kind == chat.QueueKind && (in.Due || in.Told.GetMatchNews() != nil) {
+				out.Puts = slices.DeleteFunc(out.Puts, func(p core.Put) bool { return p.Kind != 0 && p.Value != nil })
+				out.Puts = append(out.Puts, core.Put{Row: headRow(), Value: &a.core.(*Queue).head})
+			}
+		}),
+}
+
+// TestBugs shows that each turns its checker red.
+func TestBugs(t *testing.T) { injected.Found(t, defects) }
+
+// TestVerification holds the table of docs/verification.md to the list of defects.
+func TestVerification(t *testing.T) { injected.Table(t, defects) }

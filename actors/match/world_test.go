@@ -1,0 +1,294 @@
+package match
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/actorstest"
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// world is lobbies, queues and the seats of users as their shards run them: what one tells another arrives once and in
+// order, but whenever the test says.
+type world struct {
+	now    time.Time
+	kinds  map[string]*wire.RoomSettings
+	pools  map[string]*Pool
+	actors map[name]*actor
+	all    []*actor
+	lines  []*tells
+	tokens map[string]string         // attributes, by user
+	pushed map[string][]*wire.Ticket // by user
+
+	bug   func(a *actor, in *chat.Input, out *chat.Output)
+	watch func(a *actor, in *chat.Input, out *chat.Output)
+}
+
+type name struct{ kind, id string }
+
+type actor struct {
+	name
+	core    chat.Actor // nil: it is read from its rows when it is needed
+	rows    actorstest.Table
+	alarm   int64
+	waiting []*call
+}
+
+// call is a command, and its answer once there is one.
+type call struct {
+	in    chat.Input
+	reply *chat.Reply
+}
+
+// tells are on their way from one actor to another.
+type tells struct {
+	from, to name
+	told     []*chat.Told
+}
+
+// Nobody enters here, so seats would be lost for want of a session.
+const stays = `"grace_ms":9007199254740991,"owner":"manual"`
+
+func newWorld(pools ...string) *world {
+	w := &world{
+		now: time.UnixMilli(1_800_000_000_000), actors: map[name]*actor{}, kinds: map[string]*wire.RoomSettings{},
+		tokens: map[string]string{}, pushed: map[string][]*wire.Ticket{},
+	}
+	for kind, lobby := range map[string]string{
+		"game":  `"group":"game","capacity":4`,
+		"case":  `"group":"case","capacity":3,"group_seats":2`,
+		"party": `"group":"party"`,
+		"arena": `"group":"game","types":[{"type":"red","capacity":6},{"type":"blue","capacity":6}]`,
+	} {
+		w.kinds[kind] = &wire.RoomSettings{}
+		text := fmt.Appendf(nil, `{"join":"everyone","lobby":{%s,%s}}`, lobby, stays)
+		must(0, protojson.Unmarshal(text, w.kinds[kind]))
+	}
+	w.pools = must(Pools(pools, w.kinds))
+	return w
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func (w *world) actor(n name) *actor {
+	a := w.actors[n]
+	if a == nil {
+		a = &actor{name: n, rows: actorstest.Table{}}
+		w.actors[n], w.all = a, append(w.all, a)
+	}
+	return a
+}
+
+// wake is an actor that runs.
+func (w *world) wake(n name) *actor {
+	a := w.actor(n)
+	switch {
+	case a.core != nil:
+	case n.kind == chat.RoomKind:
+		a.core = chat.RestoreRoom(n.id, a.rows, 1)
+	case n.kind == chat.SeatsKind:
+		a.core = RestoreSeats(n.id, a.rows, 1)
+	default:
+		a.core = RestoreQueue(n.id, a.rows, 1)
+		a.core.(*Queue).Follow(w.pools)
+	}
+	return a
+}
+
+// kill loses all of an actor but its rows. Who waits for it is not answered.
+func (a *actor) kill() { a.core, a.waiting = nil, nil }
+
+func (w *world) step(to name, c *call) {
+	a := w.wake(to)
+	c.in.Defaults = w.kinds[wire.KindOf(to.id)]
+	out := a.core.Step(w.now, &c.in, a.rows)
+	if w.bug != nil {
+		w.bug(a, &c.in, &out)
+	}
+	a.rows.Put(out.Puts)
+	if out.Due != 0 || out.NotDue != 0 {
+		a.alarm = out.Due
+	}
+	if len(out.Puts) > 0 || c.in.Told != nil { // tells are kept with a row
+		for _, t := range out.Tells {
+			w.post(to, name{t.To.Kind, t.To.User}, t.What)
+		}
+	}
+	if t := out.Alone.GetTicket(); t != nil {
+		w.pushed[to.id] = append(w.pushed[to.id], t)
+	}
+	if w.watch != nil {
+		w.watch(a, &c.in, &out)
+	}
+	if out.Wait {
+		a.waiting = append(a.waiting, c)
+		return
+	}
+	if c.reply = &out.Reply; c.in.Wire == nil {
+		waiting := a.waiting
+		a.waiting = nil
+		for _, c := range waiting {
+			c.in.Waited = true
+			w.step(to, c)
+		}
+	}
+}
+
+func (w *world) post(from, to name, told *chat.Told) {
+	if !slices.Contains([]string{chat.RoomKind, chat.SeatsKind, chat.QueueKind}, to.kind) {
+		return
+	}
+	i := slices.IndexFunc(w.lines, func(l *tells) bool { return l.from == from && l.to == to })
+	if i < 0 {
+		i, w.lines = len(w.lines), append(w.lines, &tells{from: from, to: to})
+	}
+	w.lines[i].told = append(w.lines[i].told, proto.CloneOf(told))
+}
+
+// carry delivers the first tell of a line.
+func (w *world) carry(i int) {
+	l := w.lines[i]
+	told := l.told[0]
+	if l.told = l.told[1:]; len(l.told) == 0 {
+		w.lines = slices.Delete(w.lines, i, i+1)
+	}
+	w.step(l.to, &call{in: chat.Input{From: l.from.id, Told: told}})
+}
+
+func (w *world) settle() {
+	for n := 0; len(w.lines) > 0; n++ {
+		if n > 10_000 {
+			panic(fmt.Sprint("actors tell each other for ever: ", w.lines[0].from, w.lines[0].to))
+		}
+		w.carry(0)
+	}
+}
+
+// tick lets time pass, and wakes the actors that have asked for it.
+func (w *world) tick(d time.Duration) {
+	w.now = w.now.Add(d)
+	for _, a := range w.all {
+		due := a.alarm != 0 && a.alarm <= w.now.UnixMilli()
+		if a.core != nil && !a.core.Idle(w.now) {
+			at, _ := a.core.Deadline()
+			due = due || !at.After(w.now)
+		}
+		if due {
+			w.step(a.name, &call{in: chat.Input{Due: true}})
+		}
+	}
+}
+
+// pass lets time pass while all that is told arrives at once.
+func (w *world) pass(d time.Duration) {
+	for end := w.now.Add(d); w.now.Before(end); w.settle() {
+		w.tick(250 * time.Millisecond)
+	}
+}
+
+// send gives a command in JSON to a room or a queue, as an edge would. The application is the user "".
+func (w *world) send(user, to, command string) *call {
+	c := &call{in: chat.Input{User: user, Backend: user == "", Wire: &wire.Command{}, Attributes: w.tokens[user]}}
+	must(0, wire.Decode([]byte(command), c.in.Wire))
+	if party := c.in.Wire.GetRoomJoin().GetParty() + c.in.Wire.GetQueueJoin().GetParty(); party != "" {
+		var r chat.Reply
+		if c.in.Party, r = chat.Party(party, w.actor(name{chat.RoomKind, party}).rows, &c.in); r.Code != core.OK {
+			c.reply = &r
+			return c
+		}
+	}
+	if strings.Contains(to, ":") {
+		w.step(name{chat.RoomKind, to}, c)
+	} else {
+		w.step(name{chat.QueueKind, to}, c)
+	}
+	return c
+}
+
+// want sends a command, delivers all that follows, and wants the answer to have a code.
+func (w *world) want(t *testing.T, code core.Code, user, to, command string, args ...any) *wire.Reply {
+	t.Helper()
+	command = fmt.Sprintf(command, args...)
+	c := w.send(user, to, command)
+	if w.settle(); c.reply == nil || c.reply.Code != code {
+		t.Fatalf("%s to %s, %s: %+v, want the code %d", user, to, command, c.reply, code)
+	}
+	return c.reply.Wire
+}
+
+func (w *world) wantElsewhere(t *testing.T, user, to, command, data string) {
+	t.Helper()
+	c := w.send(user, to, command)
+	if w.settle(); c.reply == nil || c.reply.Code != core.Elsewhere || c.reply.Data != data {
+		t.Fatalf("%s to %s, %s: %+v, want %s", user, to, command, c.reply, data)
+	}
+}
+
+// lobby is a lobby as its rows have it; nil: there is none.
+func (w *world) lobby(room string) *wire.Lobby {
+	rows := w.actor(name{chat.RoomKind, room}).rows
+	get := &chat.Input{Backend: true, Wire: &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}}}}
+	return chat.RestoreRoom(room, rows, 1).Step(w.now, get, rows).Reply.Wire.GetRoomGet().GetLobby()
+}
+
+// seats says who has a seat there, with what else there is to say than that it is taken.
+func (w *world) seats(room string) string {
+	all := map[string]bool{}
+	for _, s := range w.lobby(room).GetSeats() {
+		if s.State == "pending" || s.State == "reserved" {
+			s.User += ":" + s.State
+		}
+		all[strings.TrimSuffix(s.User+":"+s.Type, ":")] = true
+	}
+	return strings.Join(slices.Sorted(maps.Keys(all)), " ")
+}
+
+func (w *world) wantSeats(t *testing.T, room, want string) {
+	t.Helper()
+	if got := w.seats(room); got != want {
+		t.Fatalf("%s has the seats %q, want %q", room, got, want)
+	}
+}
+
+func (w *world) rowsOf(user string) actorstest.Table { return w.actor(name{chat.SeatsKind, user}).rows }
+
+// ticket is what a user was pushed last.
+func (w *world) ticket(user string) *wire.Ticket {
+	if all := w.pushed[user]; len(all) > 0 {
+		return all[len(all)-1]
+	}
+	return nil
+}
+
+// wantTickets wants the state of the tickets of some users, or why they have ended.
+func (w *world) wantTickets(t *testing.T, want string, users ...string) {
+	t.Helper()
+	for _, user := range users {
+		if got := w.ticket(user); got.GetState() != want && got.GetReason() != want {
+			t.Fatalf("the ticket of %s is %v, want %s", user, got, want)
+		}
+	}
+}
+
+// open makes a lobby with some users, of whom the first owns it.
+func (w *world) open(t *testing.T, room string, users ...string) {
+	t.Helper()
+	w.want(t, core.OK, users[0], room, `{"room.create":{}}`)
+	for _, user := range users[1:] {
+		w.want(t, core.OK, user, room, `{"room.join":{}}`)
+	}
+}

@@ -1,0 +1,134 @@
+package request
+
+import (
+	"cmp"
+	"encoding/json"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// Exclusive groups, parties and matchmaking.
+
+const wantPool = "want the name of a pool: 1 to 32 of A-Z a-z 0-9 . _ @ + = -"
+
+// queue is a command for the queue of a pool, which is in the shard that a room of that name would be in.
+func queue[M interface{ GetPool() string }](
+	name, http string, of func(*wire.Command) M, check func(Caller, M) *Fault,
+) *Command {
+	l := room(name, http, of, func(from Caller, m M) *Fault {
+		if !wire.ValidPool(m.GetPool()) {
+			return Bad("%s.pool: %s", name, wantPool)
+		}
+		return check(from, m).In(name)
+	}, func(_ Caller, m M) (string, string) { return m.GetPool(), "" })
+	l.room = nil // no token that is confined has to do with it
+	return l
+}
+
+func groupSettings(m *wire.LobbySettings) *Fault {
+	if m.GetGroup() != "" && !wire.ValidPool(m.Group) {
+		return Bad("group: " + wantKind)
+	}
+	if n := m.GetGroupSeats(); m != nil && m.GroupSeats != nil && (n < 1 || n > wire.MaxGroupSeats) {
+		return Bad("group_seats: want 1 to %d", wire.MaxGroupSeats)
+	}
+	return nil
+}
+
+func party(id string) *Fault {
+	if id == "" {
+		return nil
+	}
+	return madeRoom(id).In("party")
+}
+
+func withParty(m *wire.RoomJoin) *Fault {
+	if m.Party != "" && (m.Wait || m.Party == m.Room) {
+		return Bad("party: it neither waits in line nor joins itself")
+	}
+	return party(m.Party)
+}
+
+func checkMine(from Caller, _ *wire.LobbyMine) *Fault { return aUser(from).In("lobby.mine") }
+
+func aUser(from Caller) *Fault {
+	if from.User == "" {
+		return Bad("user: name one")
+	}
+	return nil
+}
+
+func checkQueueJoin(from Caller, m *wire.QueueJoin) *Fault {
+	var pings map[string]uint16
+	switch {
+	case m.Attributes != "" && !wire.ValidAttributes([]byte(m.Attributes)):
+		return Bad("attributes: " + wire.WantAttributes)
+	case m.Regions != "" && (len(m.Regions) > wire.MaxAttributes || json.Unmarshal([]byte(m.Regions), &pings) != nil):
+		return Bad(`regions: want whole milliseconds by region, such as {"eu":35}, in at most 1 KiB`)
+	case m.TtlMs != 0 && (m.TtlMs < wire.MinTicketMs || m.TtlMs > wire.MaxTicketMs):
+		return Bad("ttl_ms: want %d to %d", wire.MinTicketMs, wire.MaxTicketMs)
+	}
+	return cmp.Or(aUser(from), party(m.Party))
+}
+
+func checkQueueLeave(from Caller, _ *wire.QueueLeave) *Fault { return aUser(from) }
+
+func aMatcher(from Caller) *Fault {
+	if !from.Backend {
+		return Denied("only the application matches tickets")
+	}
+	return nil
+}
+
+func checkQueueClaim(from Caller, m *wire.QueueClaim) *Fault {
+	if m.Limit > wire.MaxClaim {
+		return cmp.Or(aMatcher(from), Over("limit: more than %d", wire.MaxClaim))
+	}
+	return aMatcher(from)
+}
+
+func aClaim(from Caller, claim uint64) *Fault {
+	if claim == 0 {
+		return cmp.Or(aMatcher(from), Bad("claim: missing"))
+	}
+	return aMatcher(from)
+}
+
+func checkQueueRelease(from Caller, m *wire.QueueRelease) *Fault { return aClaim(from, m.Claim) }
+
+func checkQueueCommit(from Caller, m *wire.QueueCommit) *Fault {
+	ids := map[uint64]bool{}
+	for _, t := range m.Tickets {
+		ids[t.Id] = true
+	}
+	if n := len(m.Tickets); n == 0 || n > wire.MaxClaim || len(ids) != n {
+		return cmp.Or(aMatcher(from), Bad("tickets: want 1 to %d different ones", wire.MaxClaim))
+	}
+	return aClaim(from, m.Claim)
+}
+
+// partyOf is the party that a command is for, if any.
+func partyOf(c *wire.Command) string {
+	return cmp.Or(c.GetRoomJoin().GetParty(), c.GetQueueJoin().GetParty())
+}
+
+// askParty asks a party who is in it, so that neither a lobby nor a queue waits for that.
+func askParty(from Caller, c *wire.Command) []*link.Up {
+	id := partyOf(c)
+	if id == "" {
+		return nil
+	}
+	ask := &link.Ask{App: from.App, What: &link.Ask_Party{Party: &link.Party{
+		Room: id, User: from.User, Backend: from.Backend,
+	}}}
+	return []*link.Up{{Shard: link.ShardOf(from.App, link.KindRoom, id), Body: &link.Up_Ask{Ask: ask}}}
+}
+
+// attributesFor is what the caller's token says of it, where a queue or a party may need that.
+func (from Caller) attributesFor(c *wire.Command) string {
+	if c.GetQueueJoin() == nil && c.GetRoomJoin() == nil && c.GetRoomCreate() == nil {
+		return ""
+	}
+	return from.Attributes
+}
