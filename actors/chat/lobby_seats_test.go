@@ -263,7 +263,9 @@ func TestLobbyIsNoConversation(t *testing.T) {
 	send := &Input{User: "ann", Push: true, ID: ID(append(idAt(w.now, "1"), make([]byte, 9)...)), Wire: &wire.Command{
 		Method: &wire.Command_Send{Send: &wire.Send{Body: "1"}},
 	}}
-	for _, out := range append([]Output{join, w.step(send)}, w.pass(2*time.Second)...) {
+	sent := w.step(send)
+	w.now = w.now.Add(2 * time.Second)
+	for _, out := range []Output{join, sent, w.step(&Input{Due: true, Push: true})} {
 		if len(out.Tells) > 0 || out.Reply.Code != core.OK {
 			t.Errorf("%v, and it tells %v", out.Reply, out.Tells)
 		}

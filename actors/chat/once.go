@@ -20,7 +20,7 @@ func (s *step) once() Reply {
 		return s.expired()
 	}
 	r := s.command()
-	if away := s.turnsAway(r); r.Code == core.OK && !s.out.Wait || away {
+	if away := s.turnsAway(r); r.Code == core.OK && !s.out.Wait && s.made() || away { // it may have just ended
 		s.keepID(&Sent{At: s.now, TurnedAway: away, Digest: s.in.Digest, Partly: len(r.Refused) > 0})
 	}
 	return r

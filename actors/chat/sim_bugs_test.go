@@ -121,7 +121,7 @@ var defects = []injected.Bug{
 	})}),
 }
 
-var allDefects = slices.Concat(defects, pushDefects, tokenDefects)
+var allDefects = slices.Concat(defects, pushDefects, tokenDefects, lobbyDefects)
 
 // TestBugs shows that each turns its checker red.
 func TestBugs(t *testing.T) { injected.Found(t, allDefects) }

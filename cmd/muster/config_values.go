@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -95,13 +96,30 @@ func (s setting) items(v typed) (list []string, err error) {
 	return list, nil
 }
 
-// splitList reads a, b as well as a b, "a","b" and ["a", "b"].
-func splitList(text string) []string {
+// splitList reads a, b as well as a b, "a","b" and ["a", "b"]. An item may end with JSON behind =, which stays whole.
+func splitList(text string) (list []string) {
 	text = unquote(text)
 	if inner, ok := strings.CutPrefix(text, "["); ok && strings.HasSuffix(inner, "]") { // unlike [::1]:7946
 		text = inner[:len(inner)-1]
 	}
-	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(", \t\r\n\"'", r) })
+	const between = ", \t\r\n\"'"
+	for text = strings.TrimLeft(text, between); text != ""; text = strings.TrimLeft(text, between) {
+		end := strings.IndexAny(text+",", between)
+		if at := strings.Index(text[:end], "=") + 1; at > 0 {
+			end = max(end, at+jsonLength(text[at:]))
+		}
+		list, text = append(list, text[:end]), text[end:]
+	}
+	return list
+}
+
+// jsonLength is how long the object or array is that a text begins with; 0: there is none.
+func jsonLength(text string) int {
+	var value json.RawMessage
+	if strings.IndexAny(text, "[{") != 0 || json.NewDecoder(strings.NewReader(text)).Decode(&value) != nil {
+		return 0
+	}
+	return len(value)
 }
 
 // unquote removes blanks and the quotes that docker leaves around a value of its --env-file.

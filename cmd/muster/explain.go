@@ -30,7 +30,7 @@ func explainCommand() *cobra.Command {
 				path += "?watcher=" + url.QueryEscape(watcher)
 			}
 			if lobby {
-				path = "/v1/rooms/" + url.PathEscape(args[0]) + "/explain"
+				path = strings.Replace("/v1/rooms/{room}/explain", "{room}", url.PathEscape(args[0]), 1)
 			}
 			doc, err := client.get(cmd.Context(), path)
 			if err != nil {

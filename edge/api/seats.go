@@ -38,17 +38,18 @@ func init() { operations = append(operations, (*API).seats) }
 func (a *API) seats() {
 	op := func(id, method, path, summary, more string) huma.Operation {
 		return huma.Operation{
-			OperationID: id, Method: method, Path: "/v1/rooms/{room}/" + path, Tags: []string{"lobbies"},
+			OperationID: id, Method: method, Path: path, Tags: []string{"lobbies"},
 			Summary: summary, Description: more,
 		}
 	}
-	handle(a, op("seat", http.MethodPost, "seats", "Move people between teams, or change a member's data",
+	const room = "/v1/rooms/{room}"
+	handle(a, op("seat", http.MethodPost, room+"/seats", "Move people between teams, or change a member's data",
 		"All of it is one change, or nothing is done."), a.seat)
-	handle(a, op("reserve", http.MethodPost, "reservations", "Hold seats for users, or end that",
+	handle(a, op("reserve", http.MethodPost, room+"/reservations", "Hold seats for users, or end that",
 		"For all of them, or the answer is FULL."), a.reserve)
-	handle(a, op("invite", http.MethodPost, "invites", "Invite users, or revoke that",
+	handle(a, op("invite", http.MethodPost, room+"/invites", "Invite users, or revoke that",
 		"Their outboxes tell them."), a.invite)
-	handle(a, op("explain-lobby", http.MethodGet, "explain", "How a lobby stands, and why",
+	handle(a, op("explain-lobby", http.MethodGet, room+"/explain", "How a lobby stands, and why",
 		"Its node, seats, invites, line and last 500 changes with their causes. For humans: its fields may change."),
 		a.explainLobby)
 }

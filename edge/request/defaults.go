@@ -14,7 +14,7 @@ import (
 // RoomDefaults reads the setting of that name: kind:setting=value, where setting may be a path such as lobby.capacity.
 func RoomDefaults(list []string) (map[string]*wire.RoomSettings, error) {
 	kinds := map[string]*wire.RoomSettings{}
-	for _, line := range whole(list) {
+	for _, line := range list {
 		kind, pair, _ := strings.Cut(line, ":")
 		name, value, _ := strings.Cut(pair, "=")
 		kind, name, value = strings.TrimSpace(kind), strings.TrimSpace(name), strings.TrimSpace(value)
@@ -37,20 +37,6 @@ func RoomDefaults(list []string) (map[string]*wire.RoomSettings, error) {
 		wire.ChangeSettings(kinds[kind], one)
 	}
 	return kinds, nil
-}
-
-// whole joins again what was split at the commas inside JSON.
-func whole(list []string) (lines []string) {
-	open := false
-	for _, piece := range list {
-		if open {
-			piece, lines = lines[len(lines)-1]+","+piece, lines[:len(lines)-1]
-		}
-		_, value, _ := strings.Cut(piece, "=")
-		open = strings.IndexAny(strings.TrimSpace(value), "[{") == 0 && !json.Valid([]byte(value))
-		lines = append(lines, piece)
-	}
-	return lines
 }
 
 // nested is an object that has a value at a path.
