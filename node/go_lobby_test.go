@@ -118,3 +118,30 @@ func TestGoFindsLobbies(t *testing.T) {
 	wantSnapshot(t, bob, must(bob.JoinLobby(ctx, &muster.Join{Code: coded.Lobby.Code})))
 	wantSnapshot(t, ann, anns)
 }
+
+func TestGoMatch(t *testing.T) {
+	ctx := patient(t)
+	n := start(t, node.Config{RoomDefaults: []string{"duel:lobby.group=game"}, Pools: []string{"duel:max=2"}})
+	ann, bob := connect(t, n, "ann", muster.Options{}), connect(t, n, "bob", muster.Options{})
+	party := must(ann.CreateLobby(ctx, &muster.NewLobby{Kind: "party", Members: []string{"bob"}}))
+	must(ann.Queue(ctx, &muster.NewTicket{Pool: "duel"}))
+	good(t, ann.LeaveQueue(ctx, "duel"))
+	if _, err := ann.Match(ctx, "duel"); !errors.As(err, new(*muster.NoMatch)) {
+		t.Fatalf("without a ticket: %v", err)
+	}
+	must(ann.Queue(ctx, &muster.NewTicket{Pool: "duel", Party: party.ID()}))
+	came := make(chan error)
+	go func() {
+		_, err := bob.Match(ctx, "duel")
+		came <- err
+	}()
+	duel := must(ann.Match(ctx, "duel"))
+	good(t, <-came)
+	if s := duel.State(); s.Seat("bob").GetState() != "taken" {
+		t.Errorf("the match: %v", s.Lobby)
+	}
+	if mine := must(ann.Mine(ctx)); len(mine.Seats) != 1 || mine.Seats[0].Room != duel.ID() {
+		t.Errorf("ann has %v", mine)
+	}
+	wantSnapshot(t, ann, duel)
+}

@@ -1,0 +1,98 @@
+package muster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// Of matchmaking, in the words of the protocol.
+type (
+	NewTicket = wire.QueueJoin
+	Ticket    = wire.Ticket
+	Mine      = wire.LobbyMineReply
+)
+
+// Mine says in which lobbies of an exclusive group this user sits, and where it waits. Ask it when the program starts.
+func (c *Client) Mine(ctx context.Context) (mine *Mine, err error) {
+	cmd := &wire.Command{Method: &wire.Command_LobbyMine{LobbyMine: &wire.LobbyMine{}}}
+	err = c.persist(ctx, cmd, func(r *wire.Reply) { mine = r.GetLobbyMine() })
+	return mine, err
+}
+
+// Queue has this user, or a party that it owns, wait in a pool. Each who waits calls Match.
+func (c *Client) Queue(ctx context.Context, m *NewTicket) (ticket *Ticket, err error) {
+	c.input()
+	cmd := &wire.Command{Method: &wire.Command_QueueJoin{QueueJoin: m}}
+	err = c.persist(ctx, cmd, func(r *wire.Reply) { ticket = r.GetQueueJoin() })
+	return ticket, err
+}
+
+// LeaveQueue ends this user's ticket in a pool, for all who share it.
+func (c *Client) LeaveQueue(ctx context.Context, pool string) error {
+	return c.change(ctx, &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: &wire.QueueLeave{Pool: pool}}})
+}
+
+// NoMatch is the end of a ticket without a match.
+type NoMatch struct {
+	Reason string // left, declined, expired, replaced or failed; "": there is no ticket
+}
+
+func (n *NoMatch) Error() string {
+	return "muster: no match: " + cmp.Or(n.Reason, "there is no ticket")
+}
+
+// Match waits until this user's ticket in a pool is matched, joins that lobby, and returns it when all have come. If
+// somebody does not, it waits on. The ticket outlives ctx: LeaveQueue ends it.
+func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
+	told := make(latest[*Ticket], 1)
+	defer c.listen(func(p *wire.Push) {
+		if p.Ticket.GetPool() == pool {
+			told.put(p.Ticket)
+		}
+	})()
+	for t, err := c.ticket(ctx, pool); ; {
+		switch {
+		case err != nil:
+			return nil, err
+		case t == nil || t.State == "ended":
+			return nil, &NoMatch{t.GetReason()}
+		case t.State == "matched":
+			if l, err := c.joinMatch(ctx, t.Room); l != nil || err != nil {
+				return l, err
+			}
+		}
+		if t, err = told.next(ctx, c, nil, time.After(askEvery)); t == nil && err == nil {
+			t, err = c.ticket(ctx, pool)
+		}
+	}
+}
+
+// ticket is this user's in a pool; nil if it has none.
+func (c *Client) ticket(ctx context.Context, pool string) (*Ticket, error) {
+	mine, err := c.Mine(ctx)
+	for _, t := range mine.GetTickets() {
+		if t.Pool == pool {
+			return t, nil
+		}
+	}
+	return nil, err
+}
+
+// joinMatch returns nothing if the match has not come about: then the ticket says what follows.
+func (c *Client) joinMatch(ctx context.Context, room string) (*Lobby, error) {
+	l, err := c.JoinLobby(ctx, &Join{Room: room, Switch: true})
+	if err == nil {
+		_, err = l.Await(ctx, func(s LobbyState) bool { return s.Lobby.GetMatch().GetComplete() })
+	}
+	if err == nil {
+		return l, nil
+	}
+	if gone := (*Departure)(nil); errors.As(departure(err), &gone) {
+		return nil, nil
+	}
+	return nil, err
+}

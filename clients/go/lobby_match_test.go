@@ -1,0 +1,41 @@
+package muster
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+)
+
+func TestMatchWaitsOnWhenSomebodyDoesNotCome(t *testing.T) {
+	const matched = `{"pool":"duel","state":"matched","room":"g:1"}`
+	for _, comes := range []bool{true, false} {
+		bubble(t, func(t *testing.T, srv *server) {
+			c, p, _ := srv.dial(srv.options(), `,"done":true`)
+			defer c.Close()
+			ended := make(chan error)
+			go func() {
+				_, err := c.Match(t.Context(), "duel")
+				ended <- err
+			}()
+			p.asked("lobby.mine", `"lobby.mine":{"tickets":[{"pool":"duel","state":"waiting"}]}`)
+			p.asked("lobby.mine", `"lobby.mine":{"tickets":[`+matched+`]}`) // the push was lost
+			p.seats()
+			p.asked("history", logged("e1"))
+			p.push(`"messages":[{"room":"g:1","offset":2,"ended":true}]`)
+			if !comes {
+				p.push(`"ticket":{"pool":"duel","state":"ended","reason":"expired"}`)
+				if none := (*NoMatch)(nil); !errors.As(<-ended, &none) || none.Reason != "expired" {
+					t.Errorf("it ends with %v", none)
+				}
+				return
+			}
+			p.push(`"ticket":%s`, matched)
+			p.asked("room.join", `"room.join":`+strings.Replace(seated, `"capacity":4`, `"match":{"complete":true}`, 1))
+			p.asked("room.enter", `"room.enter":{"room":"g:1"}`)
+			if synctest.Wait(); <-ended != nil {
+				t.Error("no match")
+			}
+		})
+	}
+}
