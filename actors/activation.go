@@ -11,6 +11,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/room"
+	"muster/clients/wire"
 )
 
 // activation is one resident user or room: the actor, its mailbox and the shard actor's book-keeping in one
@@ -103,6 +104,7 @@ type effects struct {
 	said     []*link.RoomSaid // goes before the reply
 	narrowed bool             // anybody may not be admitted to the room any more, …
 	lowered  []string         // … or just these
+	launch   *wire.RoomState  // of a lobby that asks for a game server
 	listing  *chat.Listing
 }
 

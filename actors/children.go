@@ -47,7 +47,9 @@ func (s *shardActor) roomFor(k presence.Key, now time.Time) *activation {
 	if s.settling || s.failures[of] != nil {
 		settle = now.Add(s.node.cfg.Presence.Settle)
 	}
-	return s.start(k, &roomState{Room: room.New(s.roomConfig(k), s.floor, settle)})
+	cfg := s.roomConfig(k)
+	cfg.Counts = cfg.Grows && s.lastingRoom(k).IsLobby()
+	return s.start(k, &roomState{Room: room.New(cfg, s.floor, settle)})
 }
 
 // roomConfig lets rooms that last have any size.

@@ -95,6 +95,7 @@ func (s *shardActor) encodeErased(p *proposal, k presence.Key, messages bool, no
 // old, what has to be sent again. What it writes goes with the next flush.
 func (s *shardActor) sweep(now time.Time) {
 	s.expire(now)
+	s.markTime()
 	s.retryTransfers(now)
 	s.answerLongPolls(now, false)
 	if now.Sub(s.tidied) < time.Minute {

@@ -35,6 +35,9 @@ type Config struct {
 	Pools map[string]*match.Pool
 	// RoomEvents are the kinds of such rooms whose entries are events; "*": all.
 	RoomEvents []string
+	// Launch asks for a game server for a lobby, which is told the answer by lobby.server. It must not block, and is
+	// called again while there is none. nil: nobody can be asked.
+	Launch func(app string, lobby *wire.RoomState)
 	// Push has those who are away be told of messages, by events.
 	Push bool
 	// Upgraded says that no node is of a build without push. Default: none is.

@@ -79,7 +79,8 @@ func (s *shardActor) beginTerm(m *termStart) {
 	s.scanShard()
 	s.markNamesTold()
 	s.restart(m.out, 0)
-	s.opening = s.now()
+	s.opening, s.marked = s.now(), 0
+	s.outage = max(s.opening.Sub(time.UnixMilli(m.at)), 0)
 	s.applyHandover(s.opening)
 	for _, seq := range s.transfers.order {
 		s.transmit(s.transfers.open[seq], s.now())
@@ -141,6 +142,7 @@ func (s *shardActor) restart(out *outlet, version uint64) {
 			down.Beat(n.beat())
 		}
 	}
+	s.wakeLobbies(s.now())
 }
 
 // endTerm ends the term. The outlet is cut already.

@@ -64,6 +64,9 @@ func (s *shardActor) sendEffects(a *activation, r *stepResult) {
 	}
 	s.announceListing(a.key, e.listing)
 	s.expel(a.key, e)
+	if launch := s.node.cfg.Launch; e.launch != nil && launch != nil {
+		launch(a.key.App, e.launch)
+	}
 	if r.reply != nil {
 		s.out.send(r.to, r.reply)
 	}

@@ -163,7 +163,8 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 func changes(c *wire.Command) bool {
 	switch c.Method.(type) {
 	case *wire.Command_History, *wire.Command_RoomGet, *wire.Command_RoomMembers, *wire.Command_Conversations,
-		*wire.Command_Cast, *wire.Command_Receipts, *wire.Command_Ack, *wire.Command_LobbyMine:
+		*wire.Command_Cast, *wire.Command_Receipts, *wire.Command_Ack, *wire.Command_LobbyMine,
+		*wire.Command_LobbyToken:
 		return false
 	case *wire.Command_Read:
 		return c.GetRead().Offset != 0
@@ -217,6 +218,7 @@ func (a *activation) stepOwn(ctx actor.Context, now time.Time, m *ownInput) {
 		m.in.Reach = s.reach(a.key, now)
 	}
 	m.in.Random = rand.Uint64()
+	a.prepareLobby(ctx, now, &m.in)
 	out := a.own().Step(now, &m.in, ownRows{s, a.name()})
 	owed := len(s.transfers.order)
 	seq, err := s.keepOwn(a, m, &out, now)
@@ -279,7 +281,7 @@ func (s *shardActor) endWaiting(now time.Time) {
 
 // ownEffects is what a step did besides; nil if nothing.
 func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *effects {
-	e := &effects{narrowed: out.Narrowed, listing: out.Listing, lowered: out.Lowered}
+	e := &effects{narrowed: out.Narrowed, listing: out.Listing, lowered: out.Lowered, launch: out.Launch}
 	if out.Alone != nil { // first: it may say more than the others are told
 		user := cmp.Or(m.in.User, m.in.From)
 		if placeOf(a.kind()) == link.KindUser {
@@ -306,7 +308,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 	if t := m.up.GetTransfer(); t != nil && !out.Again {
 		e.outcome = outcome(t, link.Code(out.Reply.Code))
 	}
-	if e.listing == nil && len(e.said) == 0 && e.outcome == nil && !e.narrowed && e.lowered == nil {
+	if e.listing == nil && len(e.said) == 0 && e.outcome == nil && !e.narrowed && e.lowered == nil && e.launch == nil {
 		return nil
 	}
 	return e
@@ -328,6 +330,9 @@ func (s *shardActor) keepOwn(a *activation, m *ownInput, out *chat.Output, now t
 	writes = listedWrites(writes, a.key, out.Listing)
 	if t := m.up.GetTransfer(); t != nil && !out.Again {
 		writes = append(writes, row.Taken(t.GetSource(), t.GetGeneration(), t.GetSeq(), out.Reply.Code))
+	}
+	if out.Awake != nil {
+		writes = append(writes, row.Awake(a.key, *out.Awake))
 	}
 	if out.NotDue != 0 {
 		writes = append(writes, Write{Key: row.ExpiryKey(out.NotDue, a.name())})

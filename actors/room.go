@@ -42,6 +42,9 @@ func (a *activation) stepRoom(ctx actor.Context, now time.Time, in room.Input, u
 	result := &stepResult{of: a, seen: r.seen, idle: r.Empty(), version: r.Version()}
 	a.setDeadline()
 	ctx.Send(a.out.pid, result)
+	if out.Stirred {
+		a.out.actor.stir(a.key, now)
+	}
 	for _, s := range out.Sends {
 		for _, e := range s.To {
 			a.out.send(e, roomSend(a.key, s))

@@ -51,9 +51,11 @@ type shardActor struct {
 	skewed     time.Time
 	counters   row.Counters
 	transfers  transfers
-	handover   handover  // the last one, of the leader before
-	opening    time.Time // when the shard opened under its term
-	events     uint64    // the last one committed
+	handover   handover      // the last one, of the leader before
+	opening    time.Time     // when the shard opened under its term
+	outage     time.Duration // from the last write before that
+	marked     uint64        // the last proposal that markTime knows of
+	events     uint64        // the last one committed
 	longPolls  []longPoll
 	confirming int       // linearizable reads that wait for the store
 	tidied     time.Time // when old rows were last looked for

@@ -238,7 +238,7 @@ func (h *hub) askHere(m *questions) {
 			default:
 				h.hasDone(s, up.GetAct())
 				if left--; left == 0 {
-					h.answer(s, line.Answer(c, d))
+					h.answerRoom(s, line.Answer(c, d))
 				}
 			}
 		})

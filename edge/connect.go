@@ -88,7 +88,7 @@ func (s *socket) open(c *wire.Command, bad *wire.FieldError) {
 
 // verify checks a token and answers for a bad one.
 func (s *socket) verify(id uint64, token string) (auth.Claims, bool) {
-	claims, err := s.edge.cfg.Auth.Verify(context.Background(), token)
+	claims, err := s.edge.verify(token)
 	if err == nil {
 		return claims, true
 	}

@@ -19,6 +19,7 @@ import (
 	"muster/actors/presence"
 	"muster/edge/auth"
 	"muster/edge/netpoll"
+	"muster/edge/pass"
 	"muster/node/config"
 )
 
@@ -135,6 +136,7 @@ type Edge struct {
 	count      counters
 	lists      lobbyLists
 
+	passes   *pass.Office
 	links    links
 	calls    atomic.Uint64
 	draining atomic.Bool
@@ -152,6 +154,7 @@ func New(cfg Config) (*Edge, error) {
 	}
 	e := &Edge{cfg: cfg, start: time.Now(), done: make(chan struct{}), readerPool: readerPool{work: make(chan *socket)}}
 	e.wall.Store(cfg.Clock().UnixMilli())
+	e.passes = pass.New(e.Call, cfg.Clock)
 	if !cfg.NoPoller {
 		var err error
 		if e.poller, err = netpoll.New(); err != nil {

@@ -242,6 +242,10 @@ func (h *hub) takeRelayed(m any) {
 		}
 	case *entering:
 		h.enterHere(m)
+	case *seated:
+		h.enterLobby(m)
+	case *entered:
+		h.answerEntered(m)
 	case *notEntered:
 		m.forgetRoom()
 	case *leaving:

@@ -131,12 +131,13 @@ func (c *Config) checkHooks() error {
 	case c.CheckHook == "" && slices.ContainsFunc(c.CheckRooms, func(kind string) bool { return kind != "*" }):
 		return fmt.Errorf("check-rooms: there is no check-hook to ask; set both or neither")
 	}
-	for _, h := range []string{c.AudienceHook, c.Webhook, c.CheckHook} {
+	for _, h := range []string{c.AudienceHook, c.Webhook, c.CheckHook, c.LaunchHook} {
 		if h == "" {
 			continue
 		}
 		if u, err := url.Parse(h); err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
-			return fmt.Errorf("webhook, audience-hook, check-hook: %q is not a URL; write https://app.example/hook", h)
+			return fmt.Errorf("webhook, audience-hook, check-hook, launch-hook: %q is not a URL; write "+
+				"https://app.example/hook", h)
 		}
 		if len(c.WebhookSecret) == 0 {
 			return fmt.Errorf("no secret to sign webhooks with: set --webhook-secret, whsec_ and at least 24 random " +

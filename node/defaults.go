@@ -61,6 +61,9 @@ func (c *Config) TryOut(given func(setting string) bool) (set []string) {
 	if c.Push && !given("webpush-subject") {
 		c.WebPushSubject, set = devSubject, append(set, "webpush-subject")
 	}
+	if c.LaunchHook != "" && len(c.WebhookSecret) == 0 {
+		c.WebhookSecret, set = []string{DevWebhookSecret}, append(set, "webhook-secret")
+	}
 	if !given("data") {
 		c.Data, set = "", append(set, "data")
 	}

@@ -66,6 +66,7 @@ func (n *Node) startHTTP(ctx context.Context) error {
 		front.Handle("GET /muster-sw.js", demo.Worker())
 	}
 	api.Health(front, n.notReady)
+	n.calls.PublishKeys(front)
 	if n.cfg.Dev { // whoever asks gets a token
 		front.Handle("/", demo.Handler(demo.Options{Token: n.Token}))
 	}

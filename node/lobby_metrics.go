@@ -24,6 +24,9 @@ func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
 			ConstLabels: prometheus.Labels{"change": change},
 		}, func() float64 { return float64(stats.Tickets[i].Load()) }))
 	}
+	counter(chat.LobbyGame, "lobby_games", "Games that have begun.", nil)
+	counter(chat.LobbyLaunchFailed, "lobby_launches_failed", "Launches for which no game server came.", nil)
+	counter(chat.LobbyServerGone, "lobby_servers_gone", "Games and launches that have lost their server.", nil)
 	for c, invariant := range map[chat.Count]string{
 		chat.BrokenCapacity: "capacity", chat.BrokenMembers: "members", chat.BrokenOwners: "owners",
 	} {

@@ -60,6 +60,7 @@ type Node struct {
 	webPush  *webpush.Sender   // nil: none
 	feeds    []*hooks.Feed     // of these two
 	checker  *hooks.Checker
+	launcher *launcher       // nil: none
 	audience *hooks.Audience // nil: contacts are kept here
 	calls    *api.API
 
@@ -231,6 +232,9 @@ func (n *Node) startCore() error {
 	}
 	if n.audience != nil {
 		cfg.Graph = n.audience.Ask
+	}
+	if cfg.Launch, err = n.startLauncher(); err != nil {
+		return err
 	}
 	if cfg.Audit, err = n.openAudit(); err != nil {
 		return err
@@ -418,6 +422,9 @@ func (n *Node) shut() {
 	}
 	if n.members != nil {
 		n.members.Stop()
+	}
+	if n.launcher != nil {
+		n.launcher.close()
 	}
 	if n.checker != nil {
 		n.checker.Close()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/lobby"
 	"muster/clients/wire"
 )
 
@@ -35,6 +36,7 @@ type Input struct {
 	Defaults  *wire.RoomSettings // of the room's kind
 	Waited    bool               // it is given again: see Output.Wait
 	Push      bool               // is switched on
+	World     lobby.World        // of a room that is a lobby, or becomes one
 	Reach     *Reach             // of a pusher's user
 	Random    uint64             // nobody can guess it
 
@@ -80,6 +82,9 @@ type Output struct {
 	Index   []Naming // so is this
 	Counts  []Count
 	Tickets []*wire.Ticket // that have changed, for events and counters
+
+	Awake  *bool           // a lobby has to be in memory from now on, on whichever node, or no longer
+	Launch *wire.RoomState // a lobby asks for a game server
 
 	Withheld bool     // not all may see Said: they have to read the log instead
 	Narrowed bool     // anybody who is there may not be admitted any more, …

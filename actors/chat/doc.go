@@ -54,5 +54,7 @@
 //	lobby_claim.go          seats in an exclusive group
 //	lobby_party.go          a lobby that goes to another as one
 //	lobby_match.go          a lobby that a queue has made
+//	lobby_life.go           a lobby's timers, owner and ready check
+//	lobby_server.go         its game server
 //	rows.go, chat.proto     what is stored
 package chat

@@ -45,6 +45,7 @@ func (s *step) close() {
 	if l := s.seats(); l != nil {
 		s.breakMatch()
 		s.out.Puts = append(s.out.Puts, l.End()...)
+		s.out.Awake = new(false)
 	}
 	s.empty()
 	s.head.Ended, s.head.Brief, s.out.Narrowed = s.now, brief, true

@@ -20,7 +20,7 @@ func (s *step) seats() *lobby.Step {
 		s.lobby = lobby.Restore(s.rows)
 	}
 	if s.lobbyStep == nil {
-		s.lobbyStep = &lobby.Step{Lobby: s.lobby, Now: s.now, Settings: s.settings.Lobby}
+		s.lobbyStep = &lobby.Step{Lobby: s.lobby, Now: s.now, Settings: s.settings.Lobby, World: s.in.World}
 	}
 	return s.lobbyStep
 }
@@ -87,6 +87,7 @@ func (s *step) withSeats(changes []*wire.MemberChange) ([]*wire.MemberChange, *w
 			changes = append(changes, s.leave(user)...)
 		}
 	}
+	changes = s.settle(l, changes)
 	for _, user := range l.Changed() {
 		if !slices.ContainsFunc(changes, func(c *wire.MemberChange) bool { return c.User == user }) {
 			s.remember(user, s.member(user))

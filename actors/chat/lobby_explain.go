@@ -15,14 +15,17 @@ import (
 type Count int
 
 const (
-	LobbyMade      Count = iota
-	LobbyEnded           // …
-	LobbyForgotten       // … and, if it was brief, has no row any more
-	LobbyFull            // a command was refused
-	LobbyBusy            // a join was, as too many wait
-	BrokenCapacity       // never: more seats are given than there are
-	BrokenMembers        // never: members and their seats are not as many
-	BrokenOwners         // never: there are two
+	LobbyMade         Count = iota
+	LobbyEnded              // …
+	LobbyForgotten          // … and, if it was brief, has no row any more
+	LobbyFull               // a command was refused
+	LobbyBusy               // a join was, as too many wait
+	LobbyGame               // has begun
+	LobbyLaunchFailed       // it has not
+	LobbyServerGone         // it has ended without its server
+	BrokenCapacity          // never: more seats are given than there are
+	BrokenMembers           // never: members and their seats are not as many
+	BrokenOwners            // never: there are two
 	Counts
 )
 

@@ -78,6 +78,9 @@ func (s *step) takeSeats(m *wire.RoomJoin) Reply {
 		wants = append(wants, want)
 	}
 	r := s.fits(len(wants))
+	if r.Code == core.OK && !s.in.Backend {
+		r = refusal(s.seats().Shut(wants...))
+	}
 	if r.Code == core.OK {
 		r = s.withData(m.Data, func() Reply { return s.take(wants) })
 	}

@@ -74,6 +74,7 @@ func (s *step) apply(m *wire.RoomSettings) *wire.RoomSettings {
 		atMost(m.KeepMs, s.in.Defaults.GetKeepMs(), uint64(keepFor.Milliseconds()))
 		atMost(m.KeepBytes, s.in.Defaults.GetKeepBytes(), keepBytes)
 		atMost(m.MaxMembers, s.in.Defaults.GetMaxMembers(), MaxMembers)
+		s.keepPolicies(m.Lobby)
 	}
 	wire.ChangeSettings(s.settings, m)
 	s.put(settingsRow(), s.settings)

@@ -135,7 +135,7 @@ func (s *step) log(changes []*wire.MemberChange) {
 // leave ends a user's membership. After an owner the highest and then the oldest of the others is the owner.
 func (s *step) leave(user string) []*wire.MemberChange {
 	var successor []string
-	if best := new(Member); s.head.Owner == user {
+	if best := new(Member); s.head.Owner == user && !s.IsLobby() { // which has a policy
 		s.eachMember("", func(other string, m *Member) bool {
 			if other != user && (m.Role > best.Role || m.Role == best.Role && m.Since < best.Since) {
 				successor, best = []string{other}, m

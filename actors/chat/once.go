@@ -33,6 +33,8 @@ func (s *step) doneBefore(sent *Sent) Reply {
 		return Reply{}
 	}
 	switch m := s.in.Wire.Method.(type) {
+	case *wire.Command_LobbyReady, *wire.Command_LobbyStart, *wire.Command_LobbyOwner, *wire.Command_LobbyServer:
+		r = steered(s.in.Wire, state)
 	case *wire.Command_RoomJoin:
 		r.Body = &wire.Reply_RoomJoin{RoomJoin: state}
 	case *wire.Command_RoomAdd:

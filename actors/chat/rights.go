@@ -47,7 +47,7 @@ func (m *Member) among(who string, now int64) bool {
 func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
 	m := &Member{}
 	rows.Get(memberRow(user), m)
-	return r.made() && m.among(r.settings.Enter, now.UnixMilli())
+	return r.made() && m.among(r.settings.Enter, now.UnixMilli()) || r.servedBy(user, rows)
 }
 
 // reads reports that the caller may read the log.

@@ -24,6 +24,7 @@ type Room struct {
 	lobby    *lobby.Lobby       // nil: it is none, or not read yet
 	outside  *outside           // nil: not worked out yet
 	refusals Refusals
+	vigil    vigil
 	idle
 }
 
@@ -67,10 +68,12 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 	case in.Refused != nil:
 		s.refused(in.Refused)
 	case in.Due:
-		s.due()
+		if s.look() {
+			s.due()
+		}
 	case in.Told != nil:
 		out.Reply = s.told()
-	case s.undecided():
+	case s.refusesServer(), s.undecided():
 	case in.ID != ID{} && wire.WrittenBy(in.Wire) == nil && in.Wire.GetRoomCreate() == nil:
 		out.Reply = s.once()
 	default:
@@ -82,11 +85,15 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 	s.keepCode()
 	s.logSeats()
 	s.tellOutside(was)
+	s.keepVigil()
 	s.setAlarm()
 	return out
 }
 
 func (s *step) command() Reply {
+	if stale := s.staleTerm(); stale.Code != core.OK {
+		return stale
+	}
 	switch m := s.in.Wire.GetMethod().(type) {
 	case *wire.Command_RoomCreate:
 		return s.create(m.RoomCreate)
@@ -135,7 +142,7 @@ func (s *step) command() Reply {
 	case *wire.Command_Receipts:
 		return s.receipts(m.Receipts)
 	}
-	return refuse(core.BadRequest, "unknown command")
+	return s.lifeCommand()
 }
 
 // RestoreRoom is Restore for those who know only an Actor.
@@ -154,6 +161,7 @@ type step struct {
 	changed   *wire.RoomDocument // in this step, which the rows do not show yet
 	named     []uint64           // for the next entry
 	lobbyStep *lobby.Step        // see seats
+	steers    bool               // it has changed the life of the lobby
 }
 
 func (s *step) put(at core.Row, v proto.Message) {

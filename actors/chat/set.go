@@ -79,6 +79,7 @@ func (s *step) set(m *wire.RoomSet) Reply {
 	s.head.Ver = s.head.Offset + 1
 	s.sign(me)
 	s.add(&wire.RoomMessage{RoomChange: told}, me)
+	s.changedRules(m)
 	return s.hasSet()
 }
 

@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"time"
 
 	"muster/actors/core"
@@ -26,9 +25,6 @@ func (s *step) due() {
 	s.tellReactions(nil)
 	s.endSilent()
 	s.goRound()
-	if l := s.seats(); l != nil {
-		l.Due()
-	}
 }
 
 // wakeAt has the log trimmed, and members told, at a time that is yet to come; 0: there is nothing to wait for.
@@ -44,7 +40,7 @@ func (s *step) setAlarm() {
 		next = core.Earlier(next, g.Ends)
 	}
 	if l := s.seats(); l != nil {
-		next = core.Earlier(next, l.Deadline())
+		next = core.Earlier(next, l.Alarm())
 	}
 	if next != 0 {
 		next = max(next, s.now+1)
@@ -61,12 +57,18 @@ func (s *step) setAlarm() {
 
 // Deadline implements Actor. What people wait for is on time; the alarm alone may be two seconds late.
 func (r *Room) Deadline() (time.Time, bool) {
-	at := core.Earlier(cmp.Or(r.roundDue(), r.last.Add(stay).UnixMilli()+1), r.marksDue)
+	at := r.roundDue()
+	if at == 0 && !r.vigil.awake {
+		at = r.last.Add(stay).UnixMilli() + 1
+	}
+	at = core.Earlier(at, core.Earlier(r.marksDue, r.lobbyDue()))
 	if len(r.head.Reacted) > 0 {
 		at = core.Earlier(at, r.head.ReactedAt+tellEvery)
 	}
-	return time.UnixMilli(at), true
+	return time.UnixMilli(at), at != 0
 }
 
 // Idle implements Actor.
-func (r *Room) Idle(now time.Time) bool { return r.roundDue() == 0 && r.idle.Idle(now) }
+func (r *Room) Idle(now time.Time) bool {
+	return r.roundDue() == 0 && !r.vigil.awake && !r.Behind(now) && r.idle.Idle(now)
+}

@@ -13,4 +13,7 @@
 //	finding.go             its code, and its row in the list
 //	claim.go, claim.proto  seats in an exclusive group
 //	match.go               where a party went; who is awaited in a match
+//	life.go, life.proto    what a lobby is shown of the world; outages, and when it has to be awake
+//	grace.go, owner.go     members who are disconnected; who owns the lobby
+//	ready.go, launch.go    ready check and countdown; the game and its server
 package lobby

@@ -31,7 +31,7 @@ func (l *Lobby) Inside(f func(user string)) {
 // a lock nor by who chooses a type, and need name no build.
 func (s *Step) Wish(user string, m *wire.RoomJoin, application bool) (Want, Refusal) {
 	build, given := s.Settings.GetBuild(), s.invites.of[user].GetType()
-	switch {
+	switch shut := s.Shut(Want{user, cmp.Or(given, m.Type)}); {
 	case build != "" && build != m.Build && !(application && m.Build == ""):
 		return Want{}, refuse(core.WrongBuild, "the lobby is for the build %s", build)
 	case s.seats[user] != nil:
@@ -39,6 +39,8 @@ func (s *Step) Wish(user string, m *wire.RoomJoin, application bool) (Want, Refu
 	case application:
 	case s.Locked():
 		return Want{}, refuse(core.Locked, "the lobby is locked")
+	case shut.Code != core.OK:
+		return Want{}, shut
 	case given == "" && s.Assigned(m.Type):
 		return Want{}, NotChosen(m.Type)
 	}

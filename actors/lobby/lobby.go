@@ -28,6 +28,7 @@ type Lobby struct {
 	seats   map[string]*Seat // all, by user
 	invites passes
 	line    passes
+	lately
 }
 
 // Restore makes a lobby from its rows; without any it is a new one.
@@ -51,6 +52,7 @@ type Step struct {
 	*Lobby
 	Now      int64 // Unix ms
 	Settings *wire.LobbySettings
+	World    World
 	Claims
 
 	changed   []string          // users whose seats have changed, in that order
@@ -58,6 +60,7 @@ type Step struct {
 	moved     []string          // those of them who have another type
 	untold    []core.Put        // what has changed besides, and stands in no entry
 	headDirty bool
+	turn      Turn
 }
 
 // Refusal says why something was not done. The zero value says that it was.
@@ -113,6 +116,7 @@ func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
 func (s *Step) status() *wire.Lobby {
 	status := &wire.Lobby{Code: s.shownCode(), Capacity: uint32(s.capacity())}
 	s.travels(status)
+	proto.Merge(status, s.shown())
 	return status
 }
 
@@ -138,7 +142,8 @@ func (l *Lobby) users() []string {
 }
 
 // Deadline is when Due has something to do, in Unix ms; 0: never.
-func (s *Step) Deadline() (at int64) {
+func (s *Step) Deadline() int64 {
+	at := s.lifeDeadline()
 	for _, seat := range s.seats {
 		at = core.Earlier(at, int64(seat.Shown.Until))
 	}

@@ -37,6 +37,7 @@ type Head struct {
 	WentAt        uint64                 `protobuf:"varint,62,opt,name=went_at,json=wentAt,proto3" json:"went_at,omitempty"`                // … and when
 	Match         *wire.LobbyMatch       `protobuf:"bytes,63,opt,name=match,proto3" json:"match,omitempty"`
 	Awaited       []string               `protobuf:"bytes,64,rep,name=awaited,proto3" json:"awaited,omitempty"` // its players, until all have come
+	Life          *Life                  `protobuf:"bytes,30,opt,name=life,proto3" json:"life,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -141,11 +142,19 @@ func (x *Head) GetAwaited() []string {
 	return nil
 }
 
+func (x *Head) GetLife() *Life {
+	if x != nil {
+		return x.Life
+	}
+	return nil
+}
+
 // Seat is the place of one user.
 type Seat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shown         *wire.Seat             `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"`  // what members see, without the user
 	Self          string                 `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`   // JSON for its user alone
+	Lost          int64                  `protobuf:"varint,30,opt,name=lost,proto3" json:"lost,omitempty"`  // since when its user is disconnected, Unix ms
 	Claim         *Claim                 `protobuf:"bytes,60,opt,name=claim,proto3" json:"claim,omitempty"` // in an exclusive group, unless it is reserved
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -193,6 +202,13 @@ func (x *Seat) GetSelf() string {
 		return x.Self
 	}
 	return ""
+}
+
+func (x *Seat) GetLost() int64 {
+	if x != nil {
+		return x.Lost
+	}
+	return 0
 }
 
 func (x *Seat) GetClaim() *Claim {
@@ -267,7 +283,7 @@ var File_actors_lobby_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_lobby_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x18actors/lobby/claim.proto\x1a\x19clients/wire/muster.proto\"\xa5\x02\n" +
+	"\x18actors/lobby/lobby.proto\x12\fmuster.lobby\x1a\x18actors/lobby/claim.proto\x1a\x17actors/lobby/life.proto\x1a\x19clients/wire/muster.proto\"\xcd\x02\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
 	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
@@ -278,10 +294,12 @@ const file_actors_lobby_lobby_proto_rawDesc = "" +
 	"\x04went\x18= \x01(\tR\x04went\x12\x17\n" +
 	"\awent_at\x18> \x01(\x04R\x06wentAt\x12+\n" +
 	"\x05match\x18? \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\x12\x18\n" +
-	"\aawaited\x18@ \x03(\tR\aawaited\"l\n" +
+	"\aawaited\x18@ \x03(\tR\aawaited\x12&\n" +
+	"\x04life\x18\x1e \x01(\v2\x12.muster.lobby.LifeR\x04life\"\x80\x01\n" +
 	"\x04Seat\x12%\n" +
 	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
-	"\x04self\x18\x14 \x01(\tR\x04self\x12)\n" +
+	"\x04self\x18\x14 \x01(\tR\x04self\x12\x12\n" +
+	"\x04lost\x18\x1e \x01(\x03R\x04lost\x12)\n" +
 	"\x05claim\x18< \x01(\v2\x13.muster.lobby.ClaimR\x05claim\"H\n" +
 	"\x04Pass\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x14\n" +
@@ -307,19 +325,21 @@ var file_actors_lobby_lobby_proto_goTypes = []any{
 	(*Pass)(nil),            // 2: muster.lobby.Pass
 	(*wire.Lobby)(nil),      // 3: muster.v1.Lobby
 	(*wire.LobbyMatch)(nil), // 4: muster.v1.LobbyMatch
-	(*wire.Seat)(nil),       // 5: muster.v1.Seat
-	(*Claim)(nil),           // 6: muster.lobby.Claim
+	(*Life)(nil),            // 5: muster.lobby.Life
+	(*wire.Seat)(nil),       // 6: muster.v1.Seat
+	(*Claim)(nil),           // 7: muster.lobby.Claim
 }
 var file_actors_lobby_lobby_proto_depIdxs = []int32{
 	3, // 0: muster.lobby.Head.status:type_name -> muster.v1.Lobby
 	4, // 1: muster.lobby.Head.match:type_name -> muster.v1.LobbyMatch
-	5, // 2: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
-	6, // 3: muster.lobby.Seat.claim:type_name -> muster.lobby.Claim
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	5, // 2: muster.lobby.Head.life:type_name -> muster.lobby.Life
+	6, // 3: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
+	7, // 4: muster.lobby.Seat.claim:type_name -> muster.lobby.Claim
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_actors_lobby_lobby_proto_init() }
@@ -328,6 +348,7 @@ func file_actors_lobby_lobby_proto_init() {
 		return
 	}
 	file_actors_lobby_claim_proto_init()
+	file_actors_lobby_life_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

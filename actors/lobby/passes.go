@@ -145,6 +145,9 @@ func (s *Step) Call() (called []string) {
 	}
 	v, open := s.vacancies(), s.open()
 	fits := func(p *Pass) bool {
+		if s.Shut(Want{Type: p.Type}).Code != core.OK {
+			return false
+		}
 		if p.Type != "" {
 			return v.of(p.Type) > 0
 		}

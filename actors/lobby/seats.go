@@ -24,7 +24,10 @@ const (
 )
 
 // Member reports that a user's seat makes it a member of the room.
-func (l *Lobby) Member(user string) bool { return l.seats[user].GetShown().GetState() == Taken }
+func (l *Lobby) Member(user string) bool {
+	state := l.seats[user].GetShown().GetState()
+	return state == Taken || state == Disconnected
+}
 
 // Plays reports that a user is a member, and no spectator.
 func (l *Lobby) Plays(user string) bool {
@@ -75,6 +78,7 @@ func (s *Step) Give(wants []Want, state string, until int64) Refusal {
 	}
 	for _, w := range wants {
 		if s.seats[w.User] == nil {
+			s.backfill(w.Type)
 			s.head.Numbers++
 			s.seats[w.User], s.headDirty = &Seat{Shown: &wire.Seat{Number: s.head.Numbers}}, true
 		}

@@ -32,6 +32,7 @@ func (in Leave) ends(p *place) bool {
 // lose takes the conn from a place: its grace begins, or it ends.
 func (r *Room) lose(p *place, c core.Cause, grace time.Duration) {
 	r.unsubscribe(p)
+	r.attend(p, p.attends && stays(c))
 	p.reason = c.Reason()
 	if grace <= 0 || !p.occupy {
 		r.end(p)
@@ -82,6 +83,7 @@ func bySession(a, b *place) int { return cmp.Compare(a.session, b.session) }
 // end removes a place.
 func (r *Room) end(p *place) {
 	r.endGrace(p)
+	r.attend(p, false)
 	delete(r.places, p.session)
 	r.vacate(p, p.reason)
 }

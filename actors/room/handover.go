@@ -23,6 +23,7 @@ func (r *Room) takeHandover(in Handover) {
 	e.Occupy, e.Subscribe = true, false
 	r.admit(e)
 	p := r.places[e.Session]
+	r.attend(p, false)
 	p.reason = in.Reason
 	r.beginGrace(p, in.Until)
 }

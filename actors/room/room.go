@@ -20,6 +20,8 @@ type Room struct {
 	lost    graces // places without a conn
 	edges   []subscribers
 	typists []typist
+	present map[string]int // places that attend, by user
+	stirred bool           // in this step
 
 	mode    Mode               // of the last change
 	told    uint64             // its version
@@ -39,6 +41,7 @@ type place struct {
 	occupy        bool
 	subscribe     bool
 	lost          bool
+	attends       bool
 	until         time.Time // with lost
 	heapIndex     int       // with lost
 	reason        core.Reason
@@ -68,7 +71,9 @@ type subscribers struct {
 func New(cfg Config, version uint64, settle time.Time) *Room {
 	r := &Room{cfg: cfg.withDefaults(), version: version, settle: settle,
 		places: map[string]*place{}, members: map[string]*member{}, dirty: map[*member]uint64{}}
-	r.mode = r.needs(100)
+	if r.mode = r.needs(100); cfg.Counts {
+		r.present = map[string]int{}
+	}
 	return r
 }
 
@@ -122,6 +127,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case Tick:
 		r.expire()
 	}
+	out.Stirred, r.stirred = r.stirred, false
 	large := r.large() // then it answers with what has been told
 	if !large {
 		r.answer(in, out.Reply)
@@ -200,6 +206,7 @@ func (r *Room) admit(in Enter) {
 	r.unsubscribe(p)
 	r.endGrace(p)
 	p.conn, p.attempt, p.reason = in.Conn, in.Attempt, core.NoReason
+	r.attend(p, true)
 	p.subscribe = in.Subscribe
 	if p.subscribe {
 		r.count(p.conn.Holder(), 1)

@@ -16,6 +16,8 @@ type Config struct {
 	Names int  // visible occupants up to which the mode is Merged; default 5,000
 	Page  int  // occupants in a page, and in a merged change; default 500
 
+	Counts bool // who is Present
+
 	Coalesce time.Duration // least time between two changes; default 100 ms
 
 	// Grace after a lost conn, by cause: Gone 5 s; Silence and NodeLost 15 s; Drain 60 s.
@@ -193,6 +195,7 @@ type Send struct {
 
 // Output is what the caller must do after a step: the sends, then the reply.
 type Output struct {
-	Sends []Send
-	Reply *Reply
+	Sends   []Send
+	Stirred bool // Present may say something else
+	Reply   *Reply
 }

@@ -20,6 +20,7 @@
 //	w     –                                  VAPID key             in shard 0, when it is asked for
 //	m     –                                  counters              at opening
 //	x     Unix ms app user                   –                     by the sweep: whose something ends
+//	y     app room                           –                     at opening: lobbies that have to be in memory
 //	n     –                                  –                     at an erasure: who is named knows
 //	r     kind app id letter …               see package chat      by an actor that is shown its rows
 //

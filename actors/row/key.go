@@ -25,6 +25,7 @@ const (
 	kindExpiry     = 'x'
 	kindNamesTold  = 'n'
 	kindOwn        = 'r'
+	kindAwake      = 'y'
 
 	ofProfile = 0 // of the kinds of rows of a user; the others: see kinds
 )

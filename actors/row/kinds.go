@@ -120,6 +120,7 @@ var names = map[byte]string{
 	kindCursor:     "webhook cursor",
 	kindPushCursor: "push service cursor",
 	kindVAPID:      "VAPID key",
+	kindAwake:      "lobby that is awake",
 	kindCounters:   "counters",
 	kindExpiry:     "expiry",
 	kindNamesTold:  "names told",

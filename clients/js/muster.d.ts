@@ -652,6 +652,11 @@ export interface Command {
     append?: Append;
     scheduled?: Scheduled;
     "room.mute"?: RoomMute;
+    "lobby.ready"?: LobbyReady;
+    "lobby.start"?: LobbyStart;
+    "lobby.owner"?: LobbyOwner;
+    "lobby.server"?: LobbyServer;
+    "lobby.token"?: LobbyToken;
     "lobby.seat"?: LobbySeat;
     "lobby.reserve"?: LobbyReserve;
     "lobby.invite"?: LobbyInvite;
@@ -715,6 +720,11 @@ export interface Reply {
     append?: AppendReply;
     scheduled?: ScheduledReply;
     "room.mute"?: Empty;
+    "lobby.ready"?: RoomState;
+    "lobby.start"?: RoomState;
+    "lobby.owner"?: RoomState;
+    "lobby.server"?: RoomState;
+    "lobby.token"?: JoinToken;
     "lobby.seat"?: Empty;
     "lobby.reserve"?: RoomState;
     "lobby.invite"?: Empty;

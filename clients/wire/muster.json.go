@@ -240,6 +240,16 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Command_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
+	case *Command_LobbyReady:
+		b = v.LobbyReady.AppendJSON(putKey(b, start, `"lobby.ready":`))
+	case *Command_LobbyStart:
+		b = v.LobbyStart.AppendJSON(putKey(b, start, `"lobby.start":`))
+	case *Command_LobbyOwner:
+		b = v.LobbyOwner.AppendJSON(putKey(b, start, `"lobby.owner":`))
+	case *Command_LobbyServer:
+		b = v.LobbyServer.AppendJSON(putKey(b, start, `"lobby.server":`))
+	case *Command_LobbyToken:
+		b = v.LobbyToken.AppendJSON(putKey(b, start, `"lobby.token":`))
 	case *Command_LobbySeat:
 		b = v.LobbySeat.AppendJSON(putKey(b, start, `"lobby.seat":`))
 	case *Command_LobbyReserve:
@@ -502,6 +512,31 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_RoomMute{v}
 				f.end("room.mute", v.decodeJSON(d))
 			}
+		case "lobby.ready":
+			if v := new(LobbyReady); f.alone(x.Method == nil, "lobby.ready") {
+				x.Method = &Command_LobbyReady{v}
+				f.end("lobby.ready", v.decodeJSON(d))
+			}
+		case "lobby.start":
+			if v := new(LobbyStart); f.alone(x.Method == nil, "lobby.start") {
+				x.Method = &Command_LobbyStart{v}
+				f.end("lobby.start", v.decodeJSON(d))
+			}
+		case "lobby.owner":
+			if v := new(LobbyOwner); f.alone(x.Method == nil, "lobby.owner") {
+				x.Method = &Command_LobbyOwner{v}
+				f.end("lobby.owner", v.decodeJSON(d))
+			}
+		case "lobby.server":
+			if v := new(LobbyServer); f.alone(x.Method == nil, "lobby.server") {
+				x.Method = &Command_LobbyServer{v}
+				f.end("lobby.server", v.decodeJSON(d))
+			}
+		case "lobby.token":
+			if v := new(LobbyToken); f.alone(x.Method == nil, "lobby.token") {
+				x.Method = &Command_LobbyToken{v}
+				f.end("lobby.token", v.decodeJSON(d))
+			}
 		case "lobby.seat":
 			if v := new(LobbySeat); f.alone(x.Method == nil, "lobby.seat") {
 				x.Method = &Command_LobbySeat{v}
@@ -669,6 +704,16 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Scheduled.AppendJSON(putKey(b, start, `"scheduled":`))
 	case *Reply_RoomMute:
 		b = v.RoomMute.AppendJSON(putKey(b, start, `"room.mute":`))
+	case *Reply_LobbyReady:
+		b = v.LobbyReady.AppendJSON(putKey(b, start, `"lobby.ready":`))
+	case *Reply_LobbyStart:
+		b = v.LobbyStart.AppendJSON(putKey(b, start, `"lobby.start":`))
+	case *Reply_LobbyOwner:
+		b = v.LobbyOwner.AppendJSON(putKey(b, start, `"lobby.owner":`))
+	case *Reply_LobbyServer:
+		b = v.LobbyServer.AppendJSON(putKey(b, start, `"lobby.server":`))
+	case *Reply_LobbyToken:
+		b = v.LobbyToken.AppendJSON(putKey(b, start, `"lobby.token":`))
 	case *Reply_LobbySeat:
 		b = v.LobbySeat.AppendJSON(putKey(b, start, `"lobby.seat":`))
 	case *Reply_LobbyReserve:
@@ -940,6 +985,31 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "room.mute") {
 				x.Body = &Reply_RoomMute{v}
 				f.end("room.mute", v.decodeJSON(d))
+			}
+		case "lobby.ready":
+			if v := new(RoomState); f.alone(x.Body == nil, "lobby.ready") {
+				x.Body = &Reply_LobbyReady{v}
+				f.end("lobby.ready", v.decodeJSON(d))
+			}
+		case "lobby.start":
+			if v := new(RoomState); f.alone(x.Body == nil, "lobby.start") {
+				x.Body = &Reply_LobbyStart{v}
+				f.end("lobby.start", v.decodeJSON(d))
+			}
+		case "lobby.owner":
+			if v := new(RoomState); f.alone(x.Body == nil, "lobby.owner") {
+				x.Body = &Reply_LobbyOwner{v}
+				f.end("lobby.owner", v.decodeJSON(d))
+			}
+		case "lobby.server":
+			if v := new(RoomState); f.alone(x.Body == nil, "lobby.server") {
+				x.Body = &Reply_LobbyServer{v}
+				f.end("lobby.server", v.decodeJSON(d))
+			}
+		case "lobby.token":
+			if v := new(JoinToken); f.alone(x.Body == nil, "lobby.token") {
+				x.Body = &Reply_LobbyToken{v}
+				f.end("lobby.token", v.decodeJSON(d))
 			}
 		case "lobby.seat":
 			if v := new(Empty); f.alone(x.Body == nil, "lobby.seat") {

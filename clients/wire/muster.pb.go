@@ -314,6 +314,11 @@ type Command struct {
 	//	*Command_Append
 	//	*Command_Scheduled
 	//	*Command_RoomMute
+	//	*Command_LobbyReady
+	//	*Command_LobbyStart
+	//	*Command_LobbyOwner
+	//	*Command_LobbyServer
+	//	*Command_LobbyToken
 	//	*Command_LobbySeat
 	//	*Command_LobbyReserve
 	//	*Command_LobbyInvite
@@ -788,6 +793,51 @@ func (x *Command) GetRoomMute() *RoomMute {
 	return nil
 }
 
+func (x *Command) GetLobbyReady() *LobbyReady {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyReady); ok {
+			return x.LobbyReady
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLobbyStart() *LobbyStart {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyStart); ok {
+			return x.LobbyStart
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLobbyOwner() *LobbyOwner {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyOwner); ok {
+			return x.LobbyOwner
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLobbyServer() *LobbyServer {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyServer); ok {
+			return x.LobbyServer
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLobbyToken() *LobbyToken {
+	if x != nil {
+		if x, ok := x.Method.(*Command_LobbyToken); ok {
+			return x.LobbyToken
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetLobbySeat() *LobbySeat {
 	if x != nil {
 		if x, ok := x.Method.(*Command_LobbySeat); ok {
@@ -1075,6 +1125,26 @@ type Command_RoomMute struct {
 	RoomMute *RoomMute `protobuf:"bytes,42,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
 
+type Command_LobbyReady struct {
+	LobbyReady *LobbyReady `protobuf:"bytes,55,opt,name=lobby_ready,json=lobby.ready,proto3,oneof"`
+}
+
+type Command_LobbyStart struct {
+	LobbyStart *LobbyStart `protobuf:"bytes,56,opt,name=lobby_start,json=lobby.start,proto3,oneof"`
+}
+
+type Command_LobbyOwner struct {
+	LobbyOwner *LobbyOwner `protobuf:"bytes,57,opt,name=lobby_owner,json=lobby.owner,proto3,oneof"`
+}
+
+type Command_LobbyServer struct {
+	LobbyServer *LobbyServer `protobuf:"bytes,58,opt,name=lobby_server,json=lobby.server,proto3,oneof"`
+}
+
+type Command_LobbyToken struct {
+	LobbyToken *LobbyToken `protobuf:"bytes,59,opt,name=lobby_token,json=lobby.token,proto3,oneof"`
+}
+
 type Command_LobbySeat struct {
 	LobbySeat *LobbySeat `protobuf:"bytes,50,opt,name=lobby_seat,json=lobby.seat,proto3,oneof"`
 }
@@ -1211,6 +1281,16 @@ func (*Command_Scheduled) isCommand_Method() {}
 
 func (*Command_RoomMute) isCommand_Method() {}
 
+func (*Command_LobbyReady) isCommand_Method() {}
+
+func (*Command_LobbyStart) isCommand_Method() {}
+
+func (*Command_LobbyOwner) isCommand_Method() {}
+
+func (*Command_LobbyServer) isCommand_Method() {}
+
+func (*Command_LobbyToken) isCommand_Method() {}
+
 func (*Command_LobbySeat) isCommand_Method() {}
 
 func (*Command_LobbyReserve) isCommand_Method() {}
@@ -1288,6 +1368,11 @@ type Reply struct {
 	//	*Reply_Append
 	//	*Reply_Scheduled
 	//	*Reply_RoomMute
+	//	*Reply_LobbyReady
+	//	*Reply_LobbyStart
+	//	*Reply_LobbyOwner
+	//	*Reply_LobbyServer
+	//	*Reply_LobbyToken
 	//	*Reply_LobbySeat
 	//	*Reply_LobbyReserve
 	//	*Reply_LobbyInvite
@@ -1780,6 +1865,51 @@ func (x *Reply) GetRoomMute() *Empty {
 	return nil
 }
 
+func (x *Reply) GetLobbyReady() *RoomState {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyReady); ok {
+			return x.LobbyReady
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetLobbyStart() *RoomState {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyStart); ok {
+			return x.LobbyStart
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetLobbyOwner() *RoomState {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyOwner); ok {
+			return x.LobbyOwner
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetLobbyServer() *RoomState {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyServer); ok {
+			return x.LobbyServer
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetLobbyToken() *JoinToken {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_LobbyToken); ok {
+			return x.LobbyToken
+		}
+	}
+	return nil
+}
+
 func (x *Reply) GetLobbySeat() *Empty {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_LobbySeat); ok {
@@ -2075,6 +2205,26 @@ type Reply_RoomMute struct {
 	RoomMute *Empty `protobuf:"bytes,48,opt,name=room_mute,json=room.mute,proto3,oneof"`
 }
 
+type Reply_LobbyReady struct {
+	LobbyReady *RoomState `protobuf:"bytes,65,opt,name=lobby_ready,json=lobby.ready,proto3,oneof"`
+}
+
+type Reply_LobbyStart struct {
+	LobbyStart *RoomState `protobuf:"bytes,66,opt,name=lobby_start,json=lobby.start,proto3,oneof"`
+}
+
+type Reply_LobbyOwner struct {
+	LobbyOwner *RoomState `protobuf:"bytes,67,opt,name=lobby_owner,json=lobby.owner,proto3,oneof"`
+}
+
+type Reply_LobbyServer struct {
+	LobbyServer *RoomState `protobuf:"bytes,68,opt,name=lobby_server,json=lobby.server,proto3,oneof"`
+}
+
+type Reply_LobbyToken struct {
+	LobbyToken *JoinToken `protobuf:"bytes,69,opt,name=lobby_token,json=lobby.token,proto3,oneof"`
+}
+
 type Reply_LobbySeat struct {
 	LobbySeat *Empty `protobuf:"bytes,60,opt,name=lobby_seat,json=lobby.seat,proto3,oneof"`
 }
@@ -2214,6 +2364,16 @@ func (*Reply_Append) isReply_Body() {}
 func (*Reply_Scheduled) isReply_Body() {}
 
 func (*Reply_RoomMute) isReply_Body() {}
+
+func (*Reply_LobbyReady) isReply_Body() {}
+
+func (*Reply_LobbyStart) isReply_Body() {}
+
+func (*Reply_LobbyOwner) isReply_Body() {}
+
+func (*Reply_LobbyServer) isReply_Body() {}
+
+func (*Reply_LobbyToken) isReply_Body() {}
 
 func (*Reply_LobbySeat) isReply_Body() {}
 
@@ -13129,7 +13289,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\x8e\x17\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xb8\x19\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12.\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectH\x00R\aconnect\x12.\n" +
@@ -13183,7 +13343,12 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsH\x00R\breceipts\x12+\n" +
 	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendH\x00R\x06append\x124\n" +
 	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledH\x00R\tscheduled\x123\n" +
-	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.mute\x126\n" +
+	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteH\x00R\troom.mute\x129\n" +
+	"\vlobby_ready\x187 \x01(\v2\x15.muster.v1.LobbyReadyH\x00R\vlobby.ready\x129\n" +
+	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartH\x00R\vlobby.start\x129\n" +
+	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerH\x00R\vlobby.owner\x12<\n" +
+	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerH\x00R\flobby.server\x129\n" +
+	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenH\x00R\vlobby.token\x126\n" +
 	"\n" +
 	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatH\x00R\n" +
 	"lobby.seat\x12?\n" +
@@ -13203,7 +13368,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimH\x00R\vqueue.claim\x12<\n" +
 	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitH\x00R\fqueue.commit\x12?\n" +
 	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseH\x00R\rqueue.releaseB\b\n" +
-	"\x06method\"\x9c\x18\n" +
+	"\x06method\"\xc0\x1a\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -13259,7 +13424,12 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\breceipts\x183 \x01(\v2\x18.muster.v1.ReceiptsReplyH\x00R\breceipts\x120\n" +
 	"\x06append\x184 \x01(\v2\x16.muster.v1.AppendReplyH\x00R\x06append\x129\n" +
 	"\tscheduled\x185 \x01(\v2\x19.muster.v1.ScheduledReplyH\x00R\tscheduled\x120\n" +
-	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.mute\x122\n" +
+	"\troom_mute\x180 \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.mute\x128\n" +
+	"\vlobby_ready\x18A \x01(\v2\x14.muster.v1.RoomStateH\x00R\vlobby.ready\x128\n" +
+	"\vlobby_start\x18B \x01(\v2\x14.muster.v1.RoomStateH\x00R\vlobby.start\x128\n" +
+	"\vlobby_owner\x18C \x01(\v2\x14.muster.v1.RoomStateH\x00R\vlobby.owner\x12:\n" +
+	"\flobby_server\x18D \x01(\v2\x14.muster.v1.RoomStateH\x00R\flobby.server\x128\n" +
+	"\vlobby_token\x18E \x01(\v2\x14.muster.v1.JoinTokenH\x00R\vlobby.token\x122\n" +
 	"\n" +
 	"lobby_seat\x18< \x01(\v2\x10.muster.v1.EmptyH\x00R\n" +
 	"lobby.seat\x12<\n" +
@@ -14415,191 +14585,201 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	94,  // 43: muster.v1.Command.append:type_name -> muster.v1.Append
 	97,  // 44: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
 	79,  // 45: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	43,  // 46: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	45,  // 47: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	46,  // 48: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	128, // 49: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	65,  // 50: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	50,  // 51: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	53,  // 52: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	54,  // 53: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	56,  // 54: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	58,  // 55: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	61,  // 56: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	7,   // 57: muster.v1.Reply.error:type_name -> muster.v1.Error
-	10,  // 58: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	12,  // 59: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	6,   // 60: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	15,  // 61: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	17,  // 62: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	19,  // 63: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	6,   // 64: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	6,   // 65: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	6,   // 66: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	6,   // 67: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	6,   // 68: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	6,   // 69: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	6,   // 70: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	30,  // 71: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	6,   // 72: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	33,  // 73: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	117, // 74: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	119, // 75: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	6,   // 76: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	123, // 77: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	6,   // 78: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	6,   // 79: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	6,   // 80: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	143, // 81: muster.v1.Reply.push:type_name -> muster.v1.Push
-	36,  // 82: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	36,  // 83: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	85,  // 84: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	112, // 85: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	36,  // 86: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	6,   // 87: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	36,  // 88: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	36,  // 89: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	82,  // 90: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	109, // 91: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	108, // 92: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	6,   // 93: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	36,  // 94: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	6,   // 95: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	85,  // 96: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	85,  // 97: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	6,   // 98: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	104, // 99: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	89,  // 100: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	92,  // 101: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	95,  // 102: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	98,  // 103: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	6,   // 104: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	6,   // 105: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	36,  // 106: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	6,   // 107: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	129, // 108: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	67,  // 109: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	51,  // 110: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	55,  // 111: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	6,   // 112: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	57,  // 113: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	60,  // 114: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	6,   // 115: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	68,  // 116: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 117: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	29,  // 118: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	9,   // 119: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	135, // 120: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	30,  // 121: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	136, // 122: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	130, // 123: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	108, // 124: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	135, // 125: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	135, // 126: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	25,  // 127: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	25,  // 128: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	25,  // 129: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	25,  // 130: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	25,  // 131: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	25,  // 132: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	25,  // 133: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	27,  // 134: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	25,  // 135: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	133, // 136: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	7,   // 137: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	133, // 138: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	39,  // 139: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	37,  // 140: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	42,  // 141: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	39,  // 142: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	37,  // 143: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	47,  // 144: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	39,  // 145: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	37,  // 146: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	40,  // 147: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	41,  // 148: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	44,  // 149: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	42,  // 150: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	48,  // 151: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	49,  // 152: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	52,  // 153: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	55,  // 154: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	55,  // 155: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	59,  // 156: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	42,  // 157: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	63,  // 158: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	65,  // 159: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	66,  // 160: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	64,  // 161: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	39,  // 162: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	37,  // 163: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	66,  // 164: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	68,  // 165: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	69,  // 166: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	83,  // 167: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	90,  // 168: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	99,  // 169: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	84,  // 170: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	105, // 171: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	112, // 172: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	109, // 173: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	113, // 174: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	110, // 175: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	93,  // 176: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	113, // 177: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	7,   // 178: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	93,  // 179: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	115, // 180: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	114, // 181: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	90,  // 182: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	89,  // 183: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	47,  // 184: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	39,  // 185: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	37,  // 186: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	48,  // 187: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	120, // 188: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	120, // 189: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	125, // 190: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	132, // 191: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	131, // 192: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 193: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 194: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 195: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 196: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 197: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	134, // 198: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 199: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	135, // 200: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	21,  // 201: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	26,  // 202: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	133, // 203: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	133, // 204: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	139, // 205: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 206: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	135, // 207: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	136, // 208: muster.v1.Push.self:type_name -> muster.v1.Self
-	137, // 209: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	138, // 210: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	140, // 211: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	141, // 212: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	142, // 213: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	130, // 214: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	120, // 215: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	113, // 216: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	109, // 217: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	101, // 218: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	93,  // 219: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	89,  // 220: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	96,  // 221: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	67,  // 222: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	55,  // 223: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	144, // 224: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	144, // 225: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	226, // [226:226] is the sub-list for method output_type
-	226, // [226:226] is the sub-list for method input_type
-	226, // [226:226] is the sub-list for extension type_name
-	224, // [224:226] is the sub-list for extension extendee
-	0,   // [0:224] is the sub-list for field type_name
+	73,  // 46: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	74,  // 47: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	75,  // 48: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	76,  // 49: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	77,  // 50: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	43,  // 51: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	45,  // 52: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	46,  // 53: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	128, // 54: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	65,  // 55: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	50,  // 56: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	53,  // 57: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	54,  // 58: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	56,  // 59: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	58,  // 60: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	61,  // 61: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	7,   // 62: muster.v1.Reply.error:type_name -> muster.v1.Error
+	10,  // 63: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	12,  // 64: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	6,   // 65: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	15,  // 66: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	17,  // 67: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	19,  // 68: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	6,   // 69: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	6,   // 70: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	6,   // 71: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	6,   // 72: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	6,   // 73: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	6,   // 74: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	6,   // 75: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	30,  // 76: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	6,   // 77: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	33,  // 78: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	117, // 79: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	119, // 80: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	6,   // 81: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	123, // 82: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	6,   // 83: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	6,   // 84: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	6,   // 85: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	143, // 86: muster.v1.Reply.push:type_name -> muster.v1.Push
+	36,  // 87: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	36,  // 88: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	85,  // 89: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	112, // 90: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	36,  // 91: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	6,   // 92: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	36,  // 93: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	36,  // 94: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	82,  // 95: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	109, // 96: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	108, // 97: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	6,   // 98: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 99: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	6,   // 100: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	85,  // 101: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	85,  // 102: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	6,   // 103: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	104, // 104: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	89,  // 105: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	92,  // 106: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	95,  // 107: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	98,  // 108: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	6,   // 109: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	36,  // 110: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	36,  // 111: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	36,  // 112: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	36,  // 113: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	78,  // 114: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	6,   // 115: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	36,  // 116: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	6,   // 117: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	129, // 118: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	67,  // 119: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	51,  // 120: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	55,  // 121: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	6,   // 122: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	57,  // 123: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	60,  // 124: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	6,   // 125: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	68,  // 126: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 127: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	29,  // 128: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	9,   // 129: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	135, // 130: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	30,  // 131: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	136, // 132: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	130, // 133: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	108, // 134: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	135, // 135: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	135, // 136: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	25,  // 137: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	25,  // 138: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	25,  // 139: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	25,  // 140: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	25,  // 141: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	25,  // 142: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	25,  // 143: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	27,  // 144: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	25,  // 145: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	133, // 146: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	7,   // 147: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	133, // 148: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	39,  // 149: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	37,  // 150: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	42,  // 151: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	39,  // 152: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	37,  // 153: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	47,  // 154: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	39,  // 155: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	37,  // 156: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	40,  // 157: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	41,  // 158: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	44,  // 159: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	42,  // 160: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	48,  // 161: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	49,  // 162: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	52,  // 163: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	55,  // 164: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	55,  // 165: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	59,  // 166: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	42,  // 167: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	63,  // 168: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	65,  // 169: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	66,  // 170: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	64,  // 171: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	39,  // 172: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	37,  // 173: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	66,  // 174: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	68,  // 175: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	69,  // 176: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	83,  // 177: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	90,  // 178: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	99,  // 179: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	84,  // 180: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	105, // 181: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	112, // 182: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	109, // 183: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	113, // 184: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	110, // 185: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	93,  // 186: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	113, // 187: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	7,   // 188: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	93,  // 189: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	115, // 190: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	114, // 191: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	90,  // 192: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	89,  // 193: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	47,  // 194: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	39,  // 195: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	37,  // 196: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	48,  // 197: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	120, // 198: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	120, // 199: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	125, // 200: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	132, // 201: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	131, // 202: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 203: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 204: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 205: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 206: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 207: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	134, // 208: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 209: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	135, // 210: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	21,  // 211: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	26,  // 212: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	133, // 213: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	133, // 214: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	139, // 215: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 216: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	135, // 217: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	136, // 218: muster.v1.Push.self:type_name -> muster.v1.Self
+	137, // 219: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	138, // 220: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	140, // 221: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	141, // 222: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	142, // 223: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	130, // 224: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	120, // 225: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	113, // 226: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	109, // 227: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	101, // 228: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	93,  // 229: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	89,  // 230: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	96,  // 231: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	67,  // 232: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	55,  // 233: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	144, // 234: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	144, // 235: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	236, // [236:236] is the sub-list for method output_type
+	236, // [236:236] is the sub-list for method input_type
+	236, // [236:236] is the sub-list for extension type_name
+	234, // [234:236] is the sub-list for extension extendee
+	0,   // [0:234] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -14654,6 +14834,11 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Append)(nil),
 		(*Command_Scheduled)(nil),
 		(*Command_RoomMute)(nil),
+		(*Command_LobbyReady)(nil),
+		(*Command_LobbyStart)(nil),
+		(*Command_LobbyOwner)(nil),
+		(*Command_LobbyServer)(nil),
+		(*Command_LobbyToken)(nil),
 		(*Command_LobbySeat)(nil),
 		(*Command_LobbyReserve)(nil),
 		(*Command_LobbyInvite)(nil),
@@ -14715,6 +14900,11 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Append)(nil),
 		(*Reply_Scheduled)(nil),
 		(*Reply_RoomMute)(nil),
+		(*Reply_LobbyReady)(nil),
+		(*Reply_LobbyStart)(nil),
+		(*Reply_LobbyOwner)(nil),
+		(*Reply_LobbyServer)(nil),
+		(*Reply_LobbyToken)(nil),
 		(*Reply_LobbySeat)(nil),
 		(*Reply_LobbyReserve)(nil),
 		(*Reply_LobbyInvite)(nil),

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"muster/actors/link"
+	"muster/edge/pass"
 	"muster/edge/request"
 )
 
@@ -67,6 +68,7 @@ type API struct {
 	mux     *http.ServeMux
 	huma    huma.API
 	metrics *metrics
+	passes  *pass.Office
 
 	operator map[string]bool // routes of Operator
 
@@ -124,6 +126,8 @@ func New(cfg Config) (*API, error) {
 	}
 	a.leaveWordsToTable()
 	Health(a.mux, cfg.Ready)
+	a.passes = pass.New(cfg.Caller.Call, cfg.Now)
+	a.PublishKeys(a.mux)
 	if cfg.Gatherer != nil {
 		a.mux.Handle("GET /metrics", promhttp.HandlerFor(cfg.Gatherer, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}))
 	}

@@ -16,6 +16,9 @@ func (a *API) check(ctx context.Context, from *request.Caller, c *wire.Command) 
 	from.App, from.AnyUser, from.Subscription = appOf(ctx), a.cfg.AnyUser, a.cfg.Subscription
 	from.Backend, from.Invisible = true, true // the user may be
 	line := request.Of(c)
+	if err := asServer(ctx, from, c); err != nil {
+		return err
+	}
 	if bad := line.Check(*from, c); bad != nil {
 		return Fail(bad.Code, bad.Retry, "body%s", strings.TrimPrefix(bad.Message, line.Name))
 	}

@@ -66,6 +66,9 @@ func KeyOf(r *http.Request, keys []Key) (Key, *Error) {
 
 // app checks the request's key and says for which app it asks, and whether the key is bound to it. A call of Operator is for none.
 func (a *API) app(r *http.Request, operator bool) (app string, bound bool, refused *Error) {
+	if server := serverOf(r.Context()); server != nil {
+		return server.App, true, nil
+	}
 	key, refused := KeyOf(r, a.cfg.Keys)
 	if refused != nil {
 		return "", false, refused

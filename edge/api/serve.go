@@ -122,7 +122,10 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodOptions && route == "" && a.options(rec, r) {
 		return
 	}
-	if app, bound, refused = a.admit(rec, r, route); refused == nil {
+	if r, refused = a.withServer(r, route); refused == nil {
+		app, bound, refused = a.admit(rec, r, route)
+	}
+	if refused == nil {
 		refused = plainRequest(rec, r, route)
 	}
 	if refused != nil {

@@ -29,6 +29,7 @@ var rooms = []string{
 	"lobby.seat", "lobby.reserve", "lobby.invite",
 	"queue.join", "queue.leave",
 	"send", "edit", "delete", "cast", "react", "append", "scheduled",
+	"lobby.ready", "lobby.start", "lobby.owner", "lobby.server",
 }
 
 // named reports that only its own name allows a method: it changes what others have.

@@ -58,6 +58,9 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 	}
 	bringsIn := c.GetRoomAdd() != nil || len(c.GetRoomCreate().GetMembers()) > 0 || c.GetSend().GetUser() != ""
 	bringsIn = bringsIn || c.GetLobbyReserve() != nil || c.GetLobbyInvite() != nil || partyOf(c) != ""
+	if _, server := wire.LaunchOf(from.User); server && c.GetLobbyReserve() != nil {
+		bringsIn = false // for backfill
+	}
 	room := Of(c).room
 	return !bringsIn && room != nil && o.Has(room(from, c))
 }

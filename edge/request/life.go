@@ -45,3 +45,43 @@ func timeOrNoEnd(ms *uint64, most uint64) *Fault {
 	}
 	return nil
 }
+
+func checkReady(from Caller, m *wire.LobbyReady) *Fault { return oneself(from, "lobby.ready", m.Room) }
+func checkToken(from Caller, m *wire.LobbyToken) *Fault { return oneself(from, "lobby.token", m.Room) }
+func checkStart(_ Caller, m *wire.LobbyStart) *Fault    { return madeRoom(m.Room).In("lobby.start.room") }
+
+func checkOwner(from Caller, m *wire.LobbyOwner) *Fault {
+	if len(m.Successors) > wire.MaxSuccessors {
+		return Over("lobby.owner.successors: more than %d", wire.MaxSuccessors)
+	}
+	if m.User != "" {
+		if bad := User(m.User, from.AnyUser); bad != nil {
+			return bad.In("lobby.owner.user")
+		}
+	}
+	return cmp.Or(madeRoom(m.Room).In("lobby.owner.room"), from.users("lobby.owner.successors", m.Successors))
+}
+
+// ownersRoom is sentTo for a command whose user is not the other one in a room of two.
+func ownersRoom(_ Caller, m *wire.LobbyOwner) (room, client string) { return m.Room, m.ClientId }
+
+func checkServer(from Caller, m *wire.LobbyServer) *Fault {
+	switch {
+	case len(m.Address) > wire.MaxAddress:
+		return Bad("lobby.server.address: more than %d bytes", wire.MaxAddress)
+	case len(m.Data) > wire.MaxServerData:
+		return Bad("lobby.server.data: more than %d bytes", wire.MaxServerData)
+	case m.GetBackfill() > wire.MaxSeats:
+		return Bad("lobby.server.backfill: want at most %d", wire.MaxSeats)
+	case m.Data == "":
+	case m.Data[0] != '{':
+		return Bad("lobby.server.data: want a JSON object")
+	case wire.Nested([]byte(m.Data)) > wire.MaxRawDepth-2: // in an entry it lies deeper than a body
+		return Bad("lobby.server.data: nested deeper than %d", wire.MaxRawDepth-2)
+	default:
+		if bad := body(from, m.Data); bad != nil {
+			return bad.In("lobby.server.data")
+		}
+	}
+	return madeRoom(m.Room).In("lobby.server.room")
+}

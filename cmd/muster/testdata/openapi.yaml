@@ -1461,6 +1461,39 @@ components:
         - from
         - head
       type: object
+    muster.v1.JoinToken:
+      additionalProperties: true
+      description: JoinToken lets a member into a game server.
+      properties:
+        address:
+          description: Where the game server is.
+          type: string
+        expires_at:
+          description: A minute from now.
+          type: integer
+        launch:
+          type: string
+        room:
+          type: string
+        seat:
+          description: The number of its seat.
+          type: integer
+        token:
+          description: A JWT, signed with a key of /.well-known/jwks.json. It says what follows here, but for the address.
+          type: string
+        type:
+          description: The type of its seat.
+          type: string
+        user:
+          type: string
+      required:
+        - token
+        - expires_at
+        - room
+        - launch
+        - user
+        - seat
+      type: object
     muster.v1.ListedLobby:
       additionalProperties: true
       description: ListedLobby is what anybody may know of a listed lobby.
@@ -3161,6 +3194,365 @@ paths:
       security:
         - key: []
       summary: Listed lobbies of a kind
+      tags:
+        - lobbies
+  /v1/lobbies/{room}/owner:
+    post:
+      operationId: lobby-owner
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: "LobbyOwner is the owner's: it says who owns the lobby from now on, or after it."
+              properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                successors:
+                  description: Up to 64 members, in their order, in the place of those who were named.
+                  items:
+                    type: string
+                  type: array
+                term:
+                  description: "If given: refused with CONFLICT unless this is the term of the owner."
+                  type: integer
+                user:
+                  description: "A member who is the owner from now on; absent: successors are named instead."
+                  type: string
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomState"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Give a lobby another owner, or name its successors
+      tags:
+        - lobbies
+  /v1/lobbies/{room}/ready:
+    post:
+      operationId: lobby-ready
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: LobbyReady says whether this user is ready to play.
+              properties:
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                ready:
+                  type: boolean
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomState"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Say that a member is ready, or is not
+      tags:
+        - lobbies
+  /v1/lobbies/{room}/server:
+    post:
+      description: With the credential of the launch it renews the lease, as each of its calls does.
+      operationId: lobby-server
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: "LobbyServer is the game server's, or the owner's if no hook is asked. It renews the lease. With an address, or from an owner, it also attaches: the game begins."
+              properties:
+                address:
+                  description: Where players connect; at most 512 bytes.
+                  type: string
+                backfill:
+                  description: So many players may join the game from now on.
+                  type: integer
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                data:
+                  description: A JSON object for the players, in the place of the one before; at most 4 KiB.
+                end:
+                  description: "The game is over: the lobby is open again."
+                  type: boolean
+                launch:
+                  description: "If given: refused with EXPIRED unless this is the launch of the lobby."
+                  type: string
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomState"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Attach as the game server, open seats, or end the game
+      tags:
+        - lobbies
+  /v1/lobbies/{room}/start:
+    post:
+      description: The countdown begins if enough are ready, and else the ready check.
+      operationId: lobby-start
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: "LobbyStart is the owner's: it is ready, and the countdown begins if enough are, else the ready check."
+              properties:
+                cancel:
+                  description: Back to open instead, from ready, countdown or allocating.
+                  type: boolean
+                client_id:
+                  description: "If given, as for send: it is done once, however late a copy of it comes."
+                  type: string
+                term:
+                  description: "If given: refused with CONFLICT unless this is the term of the owner."
+                  type: integer
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomState"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Start the game of a lobby, or cancel that
+      tags:
+        - lobbies
+  /v1/lobbies/{room}/token:
+    post:
+      description: It is good for a minute.
+      operationId: lobby-token
+      parameters:
+        - description: The app (tenant), for keys that are not bound to one; default "default"
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The same as X-Muster-App
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "In whose name; absent: the application's own"
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: "In whose name; absent: the application's own"
+            maxLength: 128
+            type: string
+        - description: A room that was made, such as team:general
+          in: path
+          name: room
+          required: true
+          schema:
+            description: A room that was made, such as team:general
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the id of a room that was made, such as team:general
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.JoinToken"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: A member's join token for the game server
       tags:
         - lobbies
   /v1/nodes/{name}/drain:

@@ -1,0 +1,100 @@
+package lobby
+
+import (
+	"slices"
+
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// Disconnected is the state of a member's seat while no session of its user is in the lobby.
+const Disconnected = "disconnected"
+
+// Times of grace, in ms.
+const (
+	unseenLoss     = 2000   // a shorter one is not shown
+	failoverGrace  = 10_000 // that a new leader gives everybody
+	usualGrace     = 30_000
+	usualGameGrace = 120_000
+	usualUnready   = 10_000
+)
+
+// spot notes whether a member is there. A loss is shown by attend, when it has lasted.
+func (s *Step) spot(user string) {
+	switch seat := s.seats[user]; {
+	case !s.Member(user) || s.World.Here == nil:
+		delete(s.losses, user)
+	case s.World.Here(user):
+		delete(s.losses, user)
+		if seat.Shown.State == Disconnected {
+			seat.Shown.State, seat.Shown.Until, seat.Lost = Taken, 0, 0
+			s.touch(user, "")
+		}
+	case seat.Shown.State == Taken && s.losses[user] == 0:
+		s.lose(user, s.Now)
+	}
+}
+
+func (s *Step) lose(user string, at int64) {
+	if s.losses == nil {
+		s.losses = map[string]int64{}
+	}
+	s.losses[user] = at
+}
+
+// attend does what is due for a member who is away. Due frees its seat.
+func (s *Step) attend(user string) {
+	s.spot(user)
+	seat := s.seats[user]
+	if lost := s.losses[user]; lost != 0 && lost+unseenLoss <= s.Now {
+		delete(s.losses, user)
+		seat.Shown.State, seat.Shown.Until, seat.Lost = Disconnected, uint64(after(lost, s.grace())), lost
+		s.headDirty = true // which says that this time is of this term
+		s.touch(user, "")
+	}
+	if seat.Shown.State != Disconnected {
+		return
+	}
+	if s.unreadyAt(seat) <= s.Now && s.shown().Phase != wire.PhaseInGame {
+		s.unready(user)
+	}
+	if until := int64(seat.Shown.Until); until != 0 && until <= s.Now && s.shown().Cause == ServerGone {
+		s.Free(user, ServerGone)
+	}
+}
+
+// Away are the members who are disconnected, by their numbers.
+func (l *Lobby) Away() []string {
+	return slices.DeleteFunc(l.users(), func(user string) bool { return l.seats[user].Shown.State != Disconnected })
+}
+
+// grace is how long a seat is kept in this phase. A party that has gone to play waits as long as a game does.
+func (s *Step) grace() int64 {
+	open, game := setting(s.Settings.GraceMs, usualGrace), setting(s.Settings.GameGraceMs, usualGameGrace)
+	switch {
+	case s.Running():
+		return game
+	case s.head.Went != "":
+		return max(open, game)
+	}
+	return open
+}
+
+func (s *Step) unreadyAt(seat *Seat) int64 {
+	return seat.Lost + setting(s.Settings.UnreadyMs, usualUnready)
+}
+
+// regrace gives those who are away the grace of a game that begins, or at most that of the lobby after one.
+func (s *Step) regrace() {
+	for _, user := range s.Away() {
+		seat := s.seats[user]
+		until := after(seat.Lost, s.grace())
+		if !s.Running() && until != 0 {
+			until = core.Earlier(int64(seat.Shown.Until), s.Now+s.grace())
+		}
+		if seat.Shown.Until != uint64(until) {
+			seat.Shown.Until = uint64(until)
+			s.touch(user, "")
+		}
+	}
+}

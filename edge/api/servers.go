@@ -1,0 +1,85 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/clients/wire"
+	"muster/edge/auth"
+	"muster/edge/pass"
+	"muster/edge/request"
+)
+
+// A game server calls the API with its credential in the place of a key.
+
+// serverRoutes are where it may. Each is a command for a room, which decides whether its server may give that.
+var serverRoutes = []string{
+	"GET /v1/rooms/{room}", "POST /v1/rooms/{room}", "DELETE /v1/rooms/{room}",
+	"GET /v1/rooms/{room}/messages", "POST /v1/rooms/{room}/messages", "POST /v1/rooms/{room}/casts",
+	"GET /v1/rooms/{room}/members", "POST /v1/rooms/{room}/members/remove",
+	"POST /v1/rooms/{room}/seats", "POST /v1/rooms/{room}/reservations", "POST /v1/lobbies/{room}/server",
+}
+
+type serverKey struct{}
+
+// withServer notes in a request that a game server makes it, if so.
+func (a *API) withServer(r *http.Request, route string) (*http.Request, *Error) {
+	_, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	if !pass.IsCredential(token) {
+		return r, nil
+	}
+	claims, err := a.passes.Verify(r.Context(), token)
+	switch bad := (*auth.Error)(nil); {
+	case errors.As(err, &bad) && bad.Reason == auth.Unavailable:
+		return r, Fail(wire.CodeNotReady, time.Second, "%v", err)
+	case err != nil:
+		return r, Fail(wire.CodeUnauthorized, 0, "%v", err)
+	case !slices.Contains(serverRoutes, route):
+		return r, Fail(wire.CodePermissionDenied, 0, "a game server may not make this call")
+	}
+	return r.WithContext(context.WithValue(r.Context(), serverKey{}, &claims)), nil
+}
+
+// serverOf is the game server that makes a request; nil: the application does.
+func serverOf(ctx context.Context) *auth.Claims {
+	claims, _ := ctx.Value(serverKey{}).(*auth.Claims)
+	return claims
+}
+
+// asServer has a game server ask in its own name, and nobody but its lobby.
+func asServer(ctx context.Context, from *request.Caller, c *wire.Command) error {
+	server := serverOf(ctx)
+	if server == nil {
+		return nil
+	}
+	named := from.User
+	from.User = server.User
+	if named != "" || c.GetSend().GetDue() != 0 || request.Only(server.Only).Check(*from, c) != nil {
+		return Fail(wire.CodePermissionDenied, 0, "a game server speaks in its own name, now, and to its own lobby")
+	}
+	return nil
+}
+
+// PublishKeys adds the key of join tokens to a mux: the API's, and that of clients. It needs no API key.
+func (a *API) PublishKeys(mux *http.ServeMux) {
+	mux.HandleFunc("GET /.well-known/jwks.json", func(w http.ResponseWriter, r *http.Request) {
+		if !a.cfg.AnyUser() {
+			bad := request.NotUpgraded("jwks.json")
+			writeError(w, Fail(bad.Code, bad.Retry, "%s", bad.Message))
+			return
+		}
+		keys, err := a.passes.Keys(r.Context())
+		if err != nil {
+			writeError(w, Fail(wire.CodeNotReady, time.Second, "%v", err))
+			return
+		}
+		w.Header().Set("Content-Type", "application/jwk-set+json")
+		w.Header().Set("Access-Control-Allow-Origin", "*") // the owner's browser may be the server
+		_ = json.NewEncoder(w).Encode(keys)
+	})
+}
