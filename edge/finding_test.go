@@ -192,7 +192,7 @@ func TestJoinByCode(t *testing.T) {
 		}
 		ann.sets(room, `"code":true`)
 		code = ann.asks(inRoom("room.get", room)).GetRoomGet().Lobby.Code
-		wait := user(&c.world, "eve").asks(byCode(code), "RATE_LIMITED").GetError().RetryAfterMs
+		wait := user(&c.world, "eve").asks(byCode(code), "RATE_LIMITED").GetError().GetRetryAfterMs()
 		time.Sleep(time.Duration(wait) * time.Millisecond)
 		user(&c.world, "eve").asks(byCode(code), room)
 

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -55,7 +56,7 @@ func TestFindingOutlivesANode(t *testing.T) {
 	const rules = `"settings":{"lobby":{"capacity":2,"code":true,"listed":true,"grace_ms":900000,"empty_ms":900000}}`
 	type kind struct{ name, room, code, quick string }
 	var kinds []kind
-	for i := range 8 {
+	for i := range 5 {
 		k := kind{name: fmt.Sprint("game", i)}
 		made := post("/v1/rooms?user=ann", fmt.Sprintf(`{"kind":%q,"client_id":%q,%s}`, k.name, newID(), rules))
 		k.room, k.code = made.Room, made.Lobby.Code
@@ -63,7 +64,14 @@ func TestFindingOutlivesANode(t *testing.T) {
 		post("/v1/lobbies/join?user=bob", k.quick, k.room)
 		kinds = append(kinds, k)
 	}
+	const crowd = 24
+	var coming sync.WaitGroup
+	for i := range crowd {
+		quick := fmt.Sprintf(`{"client_id":%q,"quick":{"kind":"crowd","create":{%s}}}`, newID(), rules)
+		coming.Go(func() { postSoon(ctx, nodes[1+i%2], fmt.Sprint("/v1/lobbies/join?user=u", i), quick) })
+	}
 	nodes[0].Kill()
+	coming.Wait()
 	for _, k := range kinds {
 		post("/v1/lobbies/join?user=bob", k.quick, k.room)
 		post("/v1/lobbies/list", fmt.Sprintf(`{"kind":%q,"full":true}`, k.name), k.room, `"total":1`)
@@ -71,6 +79,17 @@ func TestFindingOutlivesANode(t *testing.T) {
 		post("/v1/lobbies/join?user=cid", others, "FULL")
 		if k != kinds[0] {
 			post("/v1/lobbies/join?user=cid", others, `"lobbies":[{"room":"`+kinds[0].room)
+		}
+	}
+	for seats := 0; seats != crowd; <-time.After(100 * time.Millisecond) { // the list may lag
+		var page struct{ Lobbies []struct{ Taken int } }
+		list := postSoon(ctx, nodes[2], "/v1/lobbies/list", `{"kind":"crowd","full":true}`)
+		seats = must(0, json.Unmarshal([]byte(list), &page))
+		for _, l := range page.Lobbies {
+			seats += l.Taken
+		}
+		if seats > crowd {
+			t.Fatalf("%d users have %d seats", crowd, seats)
 		}
 	}
 	post("/v1/lobbies/list", `{"kind":"game0","sort":["size"]}`, "body.sort[0]")

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -20,8 +21,9 @@ const (
 	shared   = 100 * time.Millisecond
 	maxPages = 256 // of one list, in a second
 
-	// visits is how many lobbies are looked at for pages in a second. Users and rooms of the shard wait meanwhile.
-	visits = 3_000_000
+	// Pages look at one lobby in so much time at most, and save up for a second. Users and rooms of the shard wait
+	// for them, about a quarter of that time.
+	visit = 500 * time.Nanosecond
 )
 
 // Directory is the lists of one shard. It is not safe for concurrent use.
@@ -30,7 +32,8 @@ type Directory struct {
 	heard   int                // of them, that have announced all once
 	lists   map[core.Key]*list // by application and kind
 	asked   time.Time
-	visited int // in this second
+	owed    time.Duration // what pages have taken of the time to come, …
+	paged   time.Time     // … as of then
 	beats   int
 }
 
@@ -97,7 +100,6 @@ func (d *Directory) Beat(now time.Time) (all [link.Shards]bool) {
 	for i := range all {
 		all[i] = !d.sources[i].whole || i == d.beats%link.Shards
 	}
-	d.visited = 0
 	d.beats++
 	return all
 }
@@ -183,11 +185,11 @@ func (l *list) remove(room string) {
 	l.changes++
 }
 
-// those are the lobbies of the entries that pass a test.
-func (l *list) those(pass func(*entry) bool) func(yield func(*query.Lobby) bool) {
+// lobbies are those that are announced, and perhaps those that are planned.
+func (l *list) lobbies(planned bool) iter.Seq[*query.Lobby] {
 	return func(yield func(*query.Lobby) bool) {
 		for _, e := range l.entries {
-			if pass(e) && !yield(e.Lobby) {
+			if (planned || e.planned.IsZero()) && !yield(e.Lobby) {
 				return
 			}
 		}
@@ -203,15 +205,16 @@ func (d *Directory) Page(now time.Time, app string, asked []byte) (encoded []byt
 	if p, known := l.pages[string(asked)]; known && (p.changes == l.changes || now.Sub(p.at).Abs() < shared) {
 		return p.encoded, false, Refusal{}
 	}
+	d.owed, d.paged = max(d.owed-now.Sub(d.paged).Abs(), 0), now
 	q, err := query.Parse(m)
 	switch {
 	case err != nil:
 		return nil, false, Refusal{core.BadRequest, err.Error()}
-	case d.visited >= visits:
+	case d.owed >= time.Second:
 		return nil, false, Refusal{core.Busy, "too many different lists are asked for"}
 	}
-	d.visited += len(l.entries)
-	encoded, _ = proto.Marshal(q.Page(l.those(func(e *entry) bool { return e.planned.IsZero() })))
+	d.owed += visit * time.Duration(len(l.entries))
+	encoded, _ = proto.Marshal(q.Page(l.lobbies(false)))
 	if l.pages == nil || len(l.pages) == maxPages {
 		l.pages = map[string]page{}
 	}

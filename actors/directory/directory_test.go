@@ -210,7 +210,7 @@ func TestListSlowsUnderPressure(t *testing.T) {
 	w := newWorld()
 	w.set(0, "game:a", &wire.ListedLobby{Room: "game:a", Free: 1})
 	w.second(never)
-	w.visited = visits - 1
+	w.owed, w.paged = time.Second-visit, w.now
 	for i, want := range []core.Code{core.OK, core.Busy, core.OK} { // the third has been worked out
 		if _, _, no := w.page(&wire.LobbyList{Limit: uint32(1 + i%2)}); no.Code != want {
 			t.Errorf("query %d: %v", i, no)
@@ -279,4 +279,28 @@ func TestPromisesLapse(t *testing.T) {
 	if second, _ := w.Pick(w.now, seeker("dan", "")); first != "game:a" || second == planned {
 		t.Errorf("when nobody has come others are sent to %s and %s", first, second)
 	}
+}
+
+// BenchmarkList asks a list of 24,000 open lobbies, of which a tenth matches.
+func BenchmarkList(b *testing.B) {
+	w := newWorld()
+	for i := range 24_000 {
+		row := twoOnTwo(fmt.Sprint("game:", i), uint32(i%3), 0)
+		row.CreatedAt, row.Public = uint64(i), fmt.Sprintf(`{"mode":"m%d","level":%d}`, i%10, i%97)
+		w.set(i%link.Shards, row.Room, row)
+	}
+	w.second(never)
+	filters := []*wire.LobbyFilter{{Key: "public.mode", Value: `"m1"`}}
+	b.Run("page", func(b *testing.B) {
+		for b.Loop() {
+			w.owed, w.listOf("app", "game").pages = 0, nil
+			w.page(&wire.LobbyList{Filters: filters, Sort: []string{"-public.level"}})
+		}
+	})
+	b.Run("pick", func(b *testing.B) {
+		s := seeker("ann", "")
+		for s.Join.Quick.Filters = filters; b.Loop(); {
+			w.Pick(w.now, s)
+		}
+	})
 }

@@ -50,8 +50,7 @@ func (d *Directory) Pick(now time.Time, s *Seeker) (room string, _ Refusal) {
 	l.release(s.User)
 	var best *query.Lobby
 	if !makes || len(s.Refused) < makeAfter {
-		d.visited += len(l.entries)
-		best = q.First(l.those(func(e *entry) bool { return s.fits(e) && (makes || e.planned.IsZero()) }))
+		best = q.First(l.lobbies(makes), func(lobby *query.Lobby) bool { return s.fits(l.byRoom[lobby.Room]) })
 	}
 	switch {
 	case best != nil:

@@ -98,12 +98,17 @@ func (q *Query) top(n int, all iter.Seq[*Lobby]) (top []placed, total, left int)
 	return top, total, left
 }
 
-// First is the best of some lobbies; nil if none matches.
-func (q *Query) First(all iter.Seq[*Lobby]) *Lobby {
-	if top, _, _ := q.top(1, all); len(top) > 0 {
-		return top[0].Lobby
+// First is the best of some lobbies that match and are wanted; nil if there is none.
+func (q *Query) First(all iter.Seq[*Lobby], wanted func(*Lobby) bool) *Lobby {
+	var best placed
+	var p position
+	for l := range all {
+		p = q.place(l, p.Values)
+		if (best.Lobby == nil || q.order(p, best.position) < 0) && q.Matches(l) && wanted(l) {
+			best, p = placed{p, l}, best.position
+		}
 	}
-	return nil
+	return best.Lobby
 }
 
 // Page answers the query.

@@ -59,6 +59,10 @@ func TestWhatIsFound(t *testing.T) {
 		if err != nil {
 			t.Fatal(fields, err)
 		}
+		first := q.First(slices.Values(all), func(*Lobby) bool { return true })
+		if (first == nil) != (want == "") || first != nil && !strings.HasPrefix(want, first.Room) {
+			t.Errorf("%s: the first is %v", fields, first)
+		}
 		if got := strings.Join(rooms(q.Page(slices.Values(all))), " "); got != want {
 			t.Errorf("%s: %q, want %q", fields, got, want)
 		}
