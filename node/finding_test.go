@@ -33,18 +33,16 @@ func postSoon(ctx context.Context, n *node.Node, path, body string) string {
 	}
 }
 
-// The list, codes and quick-joins are as before when a node has died, which has led a third of all shards.
-func TestFindingOutlivesANode(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
-	nodes := must(node.StartCluster(ctx, 3, node.Config{APIKey: []string{backendKey}}))
-	defer nodes.Stop()
-	post := func(path, body string, want ...string) (state struct {
-		Room  string
-		Lobby struct{ Code string }
-	}) {
+type foundLobby struct {
+	Room  string
+	Lobby struct{ Code string }
+}
+
+// poster makes calls whose answers have to hold some texts.
+func poster(ctx context.Context, t *testing.T, n *node.Node) func(path, body string, want ...string) foundLobby {
+	return func(path, body string, want ...string) (state foundLobby) {
 		t.Helper()
-		got := postSoon(ctx, nodes[1], path, body)
+		got := postSoon(ctx, n, path, body)
 		for _, text := range want {
 			if !strings.Contains(got, text) {
 				t.Fatalf("%s %s: %s, want %s", path, body, got, text)
@@ -53,6 +51,15 @@ func TestFindingOutlivesANode(t *testing.T) {
 		must(0, json.Unmarshal([]byte(got), &state))
 		return state
 	}
+}
+
+// The list, codes and quick-joins are as before when a node has died, which has led a third of all shards.
+func TestFindingOutlivesANode(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	nodes := must(node.StartCluster(ctx, 3, node.Config{APIKey: []string{backendKey}}))
+	defer nodes.Stop()
+	post := poster(ctx, t, nodes[1])
 	const rules = `"settings":{"lobby":{"capacity":2,"code":true,"listed":true,"grace_ms":900000,"empty_ms":900000}}`
 	type kind struct{ name, room, code, quick string }
 	var kinds []kind
@@ -94,4 +101,19 @@ func TestFindingOutlivesANode(t *testing.T) {
 	}
 	post("/v1/lobbies/list", `{"kind":"game0","sort":["size"]}`, "body.sort[0]")
 	post("/v1/lobbies/join", `{"code":"000000"}`, "name a user")
+}
+
+// A party goes on to a lobby that holds all of it, and nobody finds a second seat in a group.
+func TestPartyFindsALobby(t *testing.T) {
+	n := start(t, node.Config{
+		APIKey: []string{backendKey}, RoomDefaults: []string{"game:lobby.group=game", "game:lobby.grace_ms=900000"},
+	})
+	post := poster(t.Context(), t, n)
+	const two = `"settings":{"lobby":{"capacity":2,"listed":true,"code":true}}`
+	const quick = `"quick":{"kind":"game","create":{` + two + `}}`
+	made := post("/v1/rooms?user=cid", `{"kind":"game","client_id":"`+newID()+`",`+two+`}`, `"code":"`)
+	post("/v1/rooms?user=ann", `{"room":"party:a","members":["bob"],"settings":{"lobby":{"grace_ms":900000}}}`, "bob")
+	went := post("/v1/lobbies/join?user=ann", `{"party":"party:a",`+quick+`}`, `"user":"bob"`)
+	post("/v1/lobbies/join?user=bob", `{"code":"`+made.Lobby.Code+`"}`, went.Room)
+	post("/v1/lobbies/join?user=bob", `{"switch":true,"code":"`+made.Lobby.Code+`"}`, `"user":"cid"`)
 }
