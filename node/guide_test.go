@@ -22,7 +22,10 @@ import (
 func TestGoGuide(t *testing.T) {
 	text := must(os.ReadFile("../docs/go.md"))
 	examples := regexp.MustCompile("(?s)\n```go\n(.*?)\n```").FindAllSubmatch(text, -1)
-	want := []string{"bob online", `ann "hi" map[]`, "team:guide  1 0 bob see you", `bob says "see you at ten"`}
+	want := []string{
+		"bob online", `ann "hi" map[]`, "team:guide  1 0 bob see you", `bob says "see you at ten"`,
+		"ann taken ready: true",
+	}
 	if len(examples) != len(want) {
 		t.Fatalf("%d examples, want %d", len(examples), len(want))
 	}

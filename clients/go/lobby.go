@@ -21,6 +21,8 @@ type Lobby struct {
 	stop context.CancelCauseFunc
 	done chan struct{}
 
+	served string // the launch whose lease is renewed; under c.mu
+
 	mu    sync.Mutex
 	state LobbyState
 	news  chan struct{} // closed when there is another state

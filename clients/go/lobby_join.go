@@ -65,7 +65,7 @@ func (c *Client) seat(
 	if entered, err = c.live(ctx); err == nil {
 		_, err = c.once(ctx, id, cmd, func(r *wire.Reply) { state = overlay(new(RoomState), of(r)) })
 	}
-	return state, nil, err
+	return state, entered, err
 }
 
 // listen shows hear each push, until stop is called. It is called with c.mu held, and must not wait.

@@ -32,7 +32,6 @@ func TestMatchWaitsOnWhenSomebodyDoesNotCome(t *testing.T) {
 			}
 			p.push(`"ticket":%s`, matched)
 			p.asked("room.join", `"room.join":`+strings.Replace(seated, `"capacity":4`, `"match":{"complete":true}`, 1))
-			p.asked("room.enter", `"room.enter":{"room":"g:1"}`)
 			if synctest.Wait(); <-ended != nil {
 				t.Error("no match")
 			}

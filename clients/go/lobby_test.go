@@ -61,7 +61,6 @@ func inLobby(t *testing.T, srv *server) (*Client, *peer, *Lobby) {
 }
 
 func (p *peer) seats() *wire.Command {
-	defer p.asked("room.enter", `"room.enter":{"room":"g:1"}`)
 	return p.asked("room.join", `"room.join":`+seated)
 }
 
@@ -144,4 +143,21 @@ func TestLobbySaysWhyItEnded(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The answer to a join that was sent again need not have entered the new socket.
+func TestJoinOverTwoSocketsEnters(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), `,"done":true`)
+		defer c.Close()
+		if _, err := joining(t, c, &Join{Room: "g:1"}, func() {
+			p.read()
+			p.close(0)
+			p, _ = srv.next(`,"done":true`)
+			p.seats()
+			p.asked("room.enter", `"room.enter":{"room":"g:1"}`)
+		}); err != nil {
+			t.Error(err)
+		}
+	})
 }

@@ -1,0 +1,87 @@
+package muster
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// Of a lobby's game, in the words of the protocol. The client fills in Room and ClientId.
+type (
+	JoinToken = wire.JoinToken
+	Game      = wire.LobbyServer
+)
+
+// Ready says whether this user is ready to play.
+func (l *Lobby) Ready(ctx context.Context, ready bool) error {
+	m := &wire.LobbyReady{Room: l.id, Ready: ready}
+	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyReady{LobbyReady: m}})
+}
+
+// Start begins the countdown, after a ready check if too few are ready. Only the owner can.
+func (l *Lobby) Start(ctx context.Context) error { return l.start(ctx, false) }
+
+// Cancel takes back Start, as long as the game has not begun.
+func (l *Lobby) Cancel(ctx context.Context) error { return l.start(ctx, true) }
+
+func (l *Lobby) start(ctx context.Context, cancel bool) error {
+	m := &wire.LobbyStart{Room: l.id, Cancel: cancel, Term: l.term()}
+	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyStart{LobbyStart: m}})
+}
+
+// SetOwner hands the lobby over to a user, unless that is "", and names who follows an owner, unless there are none.
+func (l *Lobby) SetOwner(ctx context.Context, user string, successors ...string) error {
+	m := &wire.LobbyOwner{Room: l.id, User: user, Successors: successors, Term: l.term()}
+	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyOwner{LobbyOwner: m}})
+}
+
+// Launch waits until the game runs, and returns its address and a new token to show there.
+func (l *Lobby) Launch(ctx context.Context) (token *JoinToken, err error) {
+	if _, err := l.Await(ctx, func(s LobbyState) bool { return s.Lobby.GetPhase() == wire.PhaseInGame }); err != nil {
+		return nil, err
+	}
+	cmd := &wire.Command{Method: &wire.Command_LobbyToken{LobbyToken: &wire.LobbyToken{Room: l.id}}}
+	err = l.c.persist(ctx, cmd, func(r *wire.Reply) { token = r.GetLobbyToken() })
+	return token, err
+}
+
+// FollowLobby follows a lobby without joining it: for its game server, whose Token is the credential of the launch.
+func (c *Client) FollowLobby(ctx context.Context, room string) (*Lobby, error) {
+	state, err := c.GetRoom(ctx, room)
+	if err != nil {
+		return nil, err
+	}
+	if state.GetLobby() == nil {
+		return nil, refusal(wire.CodeNotMember.Error(room+" is no lobby whose seats this user sees", 0))
+	}
+	return c.follow(ctx, state, nil)
+}
+
+// Serve is for the game server, or an owner that is one. It attaches, says where the game is, opens seats for backfill
+// or ends the game. From the first call on the client renews the lease, as long as that game runs.
+func (l *Lobby) Serve(ctx context.Context, g *Game) error {
+	m := overlay(&Game{Room: l.id, Launch: l.State().Lobby.GetLaunch()}, g)
+	var now *RoomState
+	cmd := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: m}}
+	if _, err := l.c.once(ctx, &m.ClientId, cmd, func(r *wire.Reply) { now = r.GetLobbyServer() }); err != nil {
+		return err
+	}
+	l.c.mu.Lock()
+	defer l.c.mu.Unlock()
+	if launch := now.GetLobby().GetLaunch(); !m.End && launch != l.served && l.c.err == nil {
+		l.served = launch
+		l.c.helpers.Go(func() { l.renew(launch, millis(now.GetSettings().GetLobby().GetLeaseMs())) })
+	}
+	return nil
+}
+
+const usualLease = 30 * time.Second
+
+// renew keeps the lease of a launch until the lobby refuses that.
+func (l *Lobby) renew(launch string, lease time.Duration) {
+	cmd := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: &Game{Room: l.id, Launch: launch}}}
+	for sleep(l.ctx, cmp.Or(lease, usualLease)/3, nil) && l.c.persist(l.ctx, cmd, func(*wire.Reply) {}) == nil {
+	}
+}
