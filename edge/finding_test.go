@@ -356,3 +356,18 @@ func TestRowWithoutLobbyIsCounted(t *testing.T) {
 		}
 	})
 }
+
+// A game that runs is listed for those who ask, with the seats that its server has opened.
+func TestRunningLobbyInList(t *testing.T) {
+	seeking(t, func(t *testing.T, c *cluster) {
+		const running = `"lobby.list":{"kind":"game","running":true}`
+		ann := user(&c.world, "ann")
+		room := ann.asks(quickFour, `"role":"owner"`).GetRoomJoin().GetRoom()
+		ann.sets(room, `"countdown_ms":0`)
+		ann.asks(inRoom("lobby.start", room), "in_game")
+		ann.asks(running, `"lobby.list":{}`)
+		ann.asks(`"lobby.server":{"room":"` + room + `","backfill":2}`)
+		ann.asks(running, `"free":2`, `"phase":"in_game"`)
+		ann.asks(`"lobby.list":{"kind":"game"}`, `"lobby.list":{}`)
+	})
+}

@@ -29,9 +29,12 @@ func (l *Lobby) shownCode() string {
 // Listing is the lobby's part of its row in the list.
 func (s *Step) Listing() *wire.ListedLobby {
 	status, free := s.status(), s.vacancies()
+	if s.Running() {
+		free[""] = min(free[""], int(status.Backfill))
+	}
 	row := &wire.ListedLobby{
 		Capacity: status.Capacity, Free: uint32(free.of("")), Locked: s.Locked(), Build: s.Settings.GetBuild(),
-		Phase: status.Phase, Running: status.Phase == "allocating" || status.Phase == "in_game",
+		Phase: status.Phase, Running: s.Running(),
 	}
 	for _, seat := range s.seats {
 		if seat.Shown.Type != wire.Spectator {
