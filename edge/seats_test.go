@@ -57,7 +57,7 @@ func TestSeatComesToWhoWaits(t *testing.T) {
 		bob.asks(`"room.join":{"room":"game:1","wait":true,$id}`, `"place":1`, "!seats")
 		cat.asks(joinGame, "FULL", `"data":{"waiting":1}`)
 		ann.heard(12*time.Second, "!timeout")
-		ann.heard(3*time.Second, `"user":"zoe","reason":"timeout"`, `"user":"bob"`)
+		ann.heard(600*time.Millisecond, `"user":"zoe","reason":"timeout"`, `"user":"bob"`)
 		bob.heard(0, `"event":"seat"`)
 		cat.asks(joinGame, "FULL")
 		bob.asks(joinGame, `"role":"member"`)

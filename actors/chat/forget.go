@@ -19,7 +19,7 @@ func (s *step) forget(user string, bodies bool) Reply {
 		i := slices.IndexFunc(e.Said.Members, func(c *wire.MemberChange) bool { return c.User == user })
 		before = e.Named[i]
 		e.Said.Members, e.Named = slices.Delete(e.Said.Members, i, i+1), slices.Delete(e.Named, i, i+1)
-		if e.Said.From == user {
+		if e.Said.Erased = s.IsLobby(); e.Said.From == user {
 			e.Said.From = ""
 		}
 		s.put(entryRow(m.Named), e)
@@ -63,7 +63,7 @@ func (s *step) leaveUnnamed(user string, m *Member) {
 	if i := slices.IndexFunc(changes, func(c *wire.MemberChange) bool { return c.User == user }); i >= 0 {
 		others, s.named = slices.Delete(others, i, i+1), slices.Delete(s.named, i, i+1)
 	}
-	told := blank(s.add(&wire.RoomMessage{Members: others, Lobby: status}, &Member{}).Said)
+	told := blank(s.add(&wire.RoomMessage{Members: others, Lobby: status, Erased: s.IsLobby()}, &Member{}).Said)
 	told.Members, told.Lobby, s.out.Said[0] = changes, status, told
 }
 

@@ -120,6 +120,8 @@ func (s *step) reseat(m *wire.LobbySeat) Reply {
 		case moderates:
 		case w.User != s.in.User:
 			return refuse(core.Denied, "only moderators move others")
+		case l.Running(): // or a spectator would pass by the backfill
+			return refuse(core.Locked, "the game is running: only moderators move people")
 		case !l.Chooses(w):
 			return refuse(core.Denied, "only moderators give and take the seats of such a type")
 		}

@@ -220,6 +220,10 @@ func TestWaitingLine(t *testing.T) {
 		}
 	}
 	w.wants(core.OK, "cid", aQuit)
+	get := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}}}
+	if r := w.step(&Input{User: "dee", Backend: true, Wire: get}).Reply.Wire.GetRoomGet(); r.Place != 3 {
+		t.Errorf("the application is told of Dee: %v", r)
+	}
 	if r := w.wants(core.Full, "eve", aJoin).Reply; r.Data != `{"waiting":3}` {
 		t.Errorf("FULL says %s", r.Data)
 	}
@@ -302,5 +306,17 @@ func TestClientIDsOfLobbies(t *testing.T) {
 	}
 	if ids > 13 {
 		t.Errorf("%d client ids are kept", ids)
+	}
+}
+
+// Who reads the log later cannot see whose seat an erasure has freed, and has to be told that much.
+func TestEntriesSayThatTheyHaveLostASeat(t *testing.T) {
+	w := annsLobby(t, "everyone", `{}`)
+	w.wants(core.OK, "bob", aJoin)
+	live := w.step(&Input{From: "bob", Told: &Told{What: &Told_Erased{Erased: true}}}).Said[0]
+	log := w.history("ann", &wire.History{}).Messages
+	if live.Erased || live.Members[0].User != "bob" || len(log) != 3 || log[0].Erased ||
+		!log[1].Erased || !log[2].Erased {
+		t.Errorf("members are told %v, and read %v", live, log)
 	}
 }

@@ -123,6 +123,10 @@ var lobbyMoves = []func(*lobbySim) *Input{
 	func(s *lobbySim) *Input {
 		return s.by(s.someone(), `"room.set":{"settings":{"lobby":{%s}}}`, s.rules())
 	},
+	func(s *lobbySim) *Input { return s.by(s.sitting()[0], `"lobby.ready":{"ready":%v}`, !s.seldom()) },
+	func(s *lobbySim) *Input { return s.by(s.someone(), `"lobby.start":{"cancel":%v}`, s.seldom()) },
+	func(s *lobbySim) *Input { return s.by(s.someone(), `"lobby.owner":{"user":%q}`, s.sitting()[0]) },
+	func(s *lobbySim) *Input { return s.by("", `"lobby.server":{%s}`, s.one(`"backfill":1`, `"end":true`)) },
 	func(s *lobbySim) *Input { return s.by(s.user(), `"send":{"body":1}`) },
 	func(s *lobbySim) *Input { return s.sent[s.rng.IntN(len(s.sent))] },
 	func(s *lobbySim) *Input { return &Input{From: s.user(), Told: &Told{What: &Told_Erased{Erased: true}}} },
@@ -226,6 +230,10 @@ func (s *lobbySim) free(seatType string) int {
 	return n
 }
 
+func (s *lobbySim) running() bool {
+	return s.status.Phase == wire.PhaseInGame || s.status.Phase == wire.PhaseAllocating
+}
+
 // takes reports that there is a seat for somebody who wants a type, or any.
 func (s *lobbySim) takes(want string) bool {
 	types := s.settings.Lobby.Types
@@ -234,6 +242,9 @@ func (s *lobbySim) takes(want string) bool {
 	}
 	if want == wire.Spectator {
 		return s.free(want) > 0
+	}
+	if s.running() && s.status.Backfill == 0 {
+		return false
 	}
 	return s.free("") > 0 && (len(types) == 0 || slices.ContainsFunc(types, fits))
 }
@@ -270,12 +281,19 @@ func (s *lobbySim) checkSnapshot(_ *Input, out *Output) {
 	}
 }
 
-func (s *lobbySim) checkMembers(*Input, *Output) {
+func (s *lobbySim) checkMembers(in *Input, out *Output) {
+	if len(in.Wire.GetLobbySeat().GetMoves()) > 0 && len(out.Said) > 0 && s.running() && out.Said[0].Lobby == nil &&
+		!in.Backend && !s.seats[in.User].GetOwner() {
+		s.fail("members are not to move in a game: %v", out.Said)
+	}
 	for _, user := range players {
 		m, seat := &Member{}, s.seats[user]
 		s.rows.Get(memberRow(user), m)
 		if member := seat != nil && seat.State != lobby.Reserved; member != (m.role() != NoRole) {
 			s.fail("members are not the seats: %s is %v with %v", user, m, seat)
+		}
+		if seat.GetOwner() != (m.role() == Owner) {
+			s.fail("members are not the seats: %s is %v, and the owner by its seat: %v", user, m, seat.GetOwner())
 		}
 		if m.BannedUntil != 0 && s.room.Expects(user, s.rows) {
 			s.fail("members are not the seats: %s is banned, and expected", user)
@@ -340,8 +358,8 @@ func (s *lobbySim) begin() {
 	}
 	s.seats, s.settings, s.numbers, s.sent = map[string]*wire.Seat{}, nil, 0, nil
 	for !s.room.made() {
-		s.step(s.by("ann", `"room.create":{"settings":{"join":%q,"lobby":{"capacity":4,"spectators":1}}}`,
-			s.one("everyone", "everyone", "invite", "ask")))
+		s.step(s.by("ann", `"room.create":{"settings":{"join":%q,"lobby":{"capacity":4,"spectators":1,`+
+			`"min_ready":1,"countdown_ms":1000}}}`, s.one("everyone", "everyone", "invite", "ask")))
 	}
 }
 

@@ -112,10 +112,10 @@ func (s *step) snapshot() *wire.RoomState {
 		r.Epoch, r.Began = wire.EpochWord(s.Epoch()), s.head.Began
 		r.Head, r.Count, r.Ver = s.head.Offset, s.head.Count, s.head.Ver
 	}
-	if l := s.seats(); l != nil && s.may(me, Ordinary) {
-		r.Lobby, r.Self = l.Snapshot(), l.Self(s.in.User)
-	} else if l != nil {
-		r.Place = uint32(l.Place(s.in.User))
+	if l := s.seats(); l != nil {
+		if r.Place = uint32(l.Place(s.in.User)); s.may(me, Ordinary) {
+			r.Lobby, r.Self = l.Snapshot(), l.Self(s.in.User)
+		}
 	}
 	return r
 }

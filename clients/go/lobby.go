@@ -140,7 +140,7 @@ snapshots:
 			if m.entry.Ended {
 				return l.departs(m.entry)
 			}
-			if m.Position != (Position{s.Epoch, s.Head + 1}) { // what lay between is not kept, or was lost
+			if m.Position != (Position{s.Epoch, s.Head + 1}) || m.entry.Erased { // something is not kept, or was lost
 				now, err := l.c.GetRoom(ctx, l.id)
 				if err != nil || now.Lobby == nil {
 					return departure(cmp.Or(err, error(&Departure{})))

@@ -110,6 +110,10 @@ func TestLobbyHasNoHole(t *testing.T) {
 		p.asked("room.get", `"room.get":`+strings.Replace(seated, `"head":1`, `"head":901`, 1))
 		p.asked(`"after":901`, logged("e1", comes(902, "eve")))
 		wantSeats(t, l, "me", "eve")
+
+		p.push(`"messages":[{"room":"g:1","offset":903,"erased":true}]`)
+		p.asked("room.get", `"room.get":`+strings.Replace(seated, `"head":1`, `"head":903`, 1))
+		wantSeats(t, l, "me")
 	})
 }
 

@@ -2469,6 +2469,7 @@ func (x *LobbySeat) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"moves":`, x.Moves)
 	b = putMessage(b, start, `"data":`, x.Data)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putNumber(b, start, `"term":`, x.Term)
 	return append(b, '}')
 }
 
@@ -2487,6 +2488,8 @@ func (x *LobbySeat) decodeJSON(d *jx.Decoder) error {
 			}
 		case "client_id":
 			f.str(3, "client_id", &x.ClientId)
+		case "term":
+			number(&f, 4, "term", &x.Term)
 		default:
 			f.skip()
 		}
@@ -4942,6 +4945,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"text":`, x.Text)
 	b = putBool(b, start, `"open":`, x.Open)
 	b = putMessage(b, start, `"lobby":`, x.Lobby)
+	b = putBool(b, start, `"erased":`, x.Erased)
 	return append(b, '}')
 }
 
@@ -5003,6 +5007,8 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 				x.Lobby = v
 				f.end("lobby", v.decodeJSON(d))
 			}
+		case "erased":
+			f.boolean(24, "erased", &x.Erased)
 		default:
 			f.skip()
 		}

@@ -5426,7 +5426,9 @@ type LobbySeat struct {
 	Moves []*Move     `protobuf:"bytes,2,rep,name=moves,proto3" json:"moves,omitempty"`
 	Data  *MemberData `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
 	// If given, as for send: it is done once, however late a copy of it comes.
-	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// If given: refused with CONFLICT unless this is the term of the owner.
+	Term          uint64 `protobuf:"varint,5,opt,name=term,proto3" json:"term,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5487,6 +5489,13 @@ func (x *LobbySeat) GetClientId() string {
 		return x.ClientId
 	}
 	return ""
+}
+
+func (x *LobbySeat) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
 }
 
 // Move gives a seat another type.
@@ -10824,7 +10833,9 @@ type RoomMessage struct {
 	// It still grows.
 	Open bool `protobuf:"varint,23,opt,name=open,proto3" json:"open,omitempty"`
 	// Not a message: the lobby stands like this from now on.
-	Lobby         *Lobby `protobuf:"bytes,24,opt,name=lobby,proto3" json:"lobby,omitempty"`
+	Lobby *Lobby `protobuf:"bytes,24,opt,name=lobby,proto3" json:"lobby,omitempty"`
+	// In a lobby: it has told of the seat of a user who was erased since. Whoever follows the seats takes a new snapshot.
+	Erased        bool `protobuf:"varint,25,opt,name=erased,proto3" json:"erased,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11025,6 +11036,13 @@ func (x *RoomMessage) GetLobby() *Lobby {
 		return x.Lobby
 	}
 	return nil
+}
+
+func (x *RoomMessage) GetErased() bool {
+	if x != nil {
+		return x.Erased
+	}
+	return false
 }
 
 // RoomChange is what has changed of a room, as given with room.set.
@@ -13725,12 +13743,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"MemberData\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x18\n" +
-	"\x04self\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\"\x8e\x01\n" +
+	"\x04self\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\"\xa2\x01\n" +
 	"\tLobbySeat\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12%\n" +
 	"\x05moves\x18\x02 \x03(\v2\x0f.muster.v1.MoveR\x05moves\x12)\n" +
 	"\x04data\x18\x03 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\".\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\x12\x12\n" +
+	"\x04term\x18\x05 \x01(\x04R\x04term\".\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\"\x92\x01\n" +
@@ -14145,7 +14164,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
-	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xc8\x05\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xe0\x05\n" +
 	"\vRoomMessage\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
@@ -14171,7 +14190,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\areacted\x18\x15 \x03(\v2\x12.muster.v1.ReactedR\areacted\x12\x12\n" +
 	"\x04text\x18\x16 \x01(\tR\x04text\x12\x12\n" +
 	"\x04open\x18\x17 \x01(\bR\x04open\x12&\n" +
-	"\x05lobby\x18\x18 \x01(\v2\x10.muster.v1.LobbyR\x05lobby\"v\n" +
+	"\x05lobby\x18\x18 \x01(\v2\x10.muster.v1.LobbyR\x05lobby\x12\x16\n" +
+	"\x06erased\x18\x19 \x01(\bR\x06erased\"v\n" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +

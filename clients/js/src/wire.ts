@@ -644,6 +644,8 @@ export interface LobbySeat {
   data?: MemberData;
   /** If given, as for send: it is done once, however late a copy of it comes. */
   client_id?: string;
+  /** If given: refused with CONFLICT unless this is the term of the owner. */
+  term?: number;
 }
 
 /** Move gives a seat another type. */
@@ -1510,6 +1512,8 @@ export interface RoomMessage {
   open?: boolean;
   /** Not a message: the lobby stands like this from now on. */
   lobby?: Lobby;
+  /** In a lobby: it has told of the seat of a user who was erased since. Whoever follows the seats takes a new snapshot. */
+  erased?: boolean;
 }
 
 /** RoomChange is what has changed of a room, as given with room.set. */

@@ -1915,6 +1915,9 @@ components:
         ended:
           description: "Not a message: the room has ended, and nothing of it can be read any more. It is told once and stands in no log."
           type: boolean
+        erased:
+          description: "In a lobby: it has told of the seat of a user who was erased since. Whoever follows the seats takes a new snapshot."
+          type: boolean
         from:
           description: "Who wrote it; absent: the application."
           type: string
@@ -6735,6 +6738,9 @@ paths:
                         type: string
                     type: object
                   type: array
+                term:
+                  description: "If given: refused with CONFLICT unless this is the term of the owner."
+                  type: integer
               type: object
         required: true
       responses:
