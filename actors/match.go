@@ -17,6 +17,9 @@ import (
 
 func seatsOf(k core.Key) core.Actor { return core.Actor{Kind: chat.SeatsKind, Key: k} }
 
+// claimant is a lobby or a queue. Of many commands that wait there, an answer to a claim concerns few.
+type claimant interface{ Pends(*chat.Input) bool }
+
 // matchKind is the kind of actor that answers a command of package match; "": it is none of them.
 func matchKind(c *wire.Command) string {
 	switch c.Method.(type) {

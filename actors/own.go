@@ -257,7 +257,7 @@ func (s *shardActor) resume(a *activation) {
 	list := s.waiting[a.name()]
 	delete(s.waiting, a.name())
 	for _, w := range list {
-		if r, ok := a.own().Actor.(*chat.Room); ok && r.Pends(&w.in) {
+		if c, ok := a.own().Actor.(claimant); ok && c.Pends(&w.in) {
 			s.waiting[a.name()] = append(s.waiting[a.name()], w)
 			continue
 		}

@@ -121,9 +121,11 @@ func TestGoFindsLobbies(t *testing.T) {
 
 func TestGoMatch(t *testing.T) {
 	ctx := patient(t)
-	n := start(t, node.Config{RoomDefaults: []string{"duel:lobby.group=game"}, Pools: []string{"duel:max=2"}})
+	kinds := []string{"duel:lobby.group=game", "party:lobby.group=party", "party:join=everyone"}
+	n := start(t, node.Config{RoomDefaults: kinds, Pools: []string{"duel:max=2"}})
 	ann, bob := connect(t, n, "ann", muster.Options{}), connect(t, n, "bob", muster.Options{})
-	party := must(ann.CreateLobby(ctx, &muster.NewLobby{Kind: "party", Members: []string{"bob"}}))
+	party := must(ann.CreateLobby(ctx, &muster.NewLobby{Kind: "party"}))
+	must(bob.JoinLobby(ctx, &muster.Join{Room: party.ID()}))
 	must(ann.Queue(ctx, &muster.NewTicket{Pool: "duel"}))
 	good(t, ann.LeaveQueue(ctx, "duel"))
 	if _, err := ann.Match(ctx, "duel"); !errors.As(err, new(*muster.NoMatch)) {
@@ -140,7 +142,7 @@ func TestGoMatch(t *testing.T) {
 	if s := duel.State(); s.Seat("bob").GetState() != "taken" {
 		t.Errorf("the match: %v", s.Lobby)
 	}
-	if mine := must(ann.Mine(ctx)); len(mine.Seats) != 1 || mine.Seats[0].Room != duel.ID() {
+	if mine := must(ann.Mine(ctx)); len(mine.Seats) != 2 || mine.Seats[1].Room != duel.ID() {
 		t.Errorf("ann has %v", mine)
 	}
 	wantSnapshot(t, ann, duel)

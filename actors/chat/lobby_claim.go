@@ -83,8 +83,14 @@ func (s *step) undecided() bool {
 	return false
 }
 
-// claim is take in an exclusive group.
+// claim is take in an exclusive group. No client brings in one who has not asked for it: that would use up its seat, or
+// with switch take it out of its game.
 func (s *step) claim(wants []lobby.Want) Reply {
+	for _, w := range wants {
+		if w.User != s.in.User && !s.in.Backend && s.in.Party == nil && !s.member(w.User).Asking {
+			return refuse(core.Denied, "users join a lobby that has a group by themselves: invite %s", w.User)
+		}
+	}
 	join, create := s.in.Wire.GetRoomJoin(), s.in.Wire.GetRoomCreate()
 	as := &lobby.Claim{First: s.head.Offset == 0, Party: join.GetParty()}
 	users, refused := s.seats().Claim(wants, as, s.in.User, join.GetSwitch() || create.GetSwitch())

@@ -37,6 +37,8 @@ func Party(id string, rows core.Rows, in *Input) (all []Companion, _ Reply) {
 		return nil, r
 	case !s.lobby.Member(in.User):
 		return nil, noSeat()
+	case s.settings.Lobby.Group == "": // there its owner could have put anybody
+		return nil, refuse(core.BadRequest, "party: want a lobby that has a group")
 	case !s.may(s.member(in.User), Owner):
 		return nil, refuse(core.Denied, "only its owner takes a party along")
 	case s.head.Members > wire.MaxParty:

@@ -108,6 +108,8 @@ func (s *Step) Hear(user string, v *Verdict) (d Decided) {
 	case c == nil || c.Number != v.Number:
 	case v.What == Verdict_REPLACED:
 		s.Free(user, Replaced)
+	case v.What == Verdict_PLAYS, v.What == Verdict_RESTS:
+		s.plays(user, v.What == Verdict_PLAYS)
 	case !s.Pends(user):
 	case v.What != Verdict_GRANTED:
 		d.Users = s.among(user)

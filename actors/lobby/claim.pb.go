@@ -81,6 +81,8 @@ const (
 	Verdict_BUSY      Verdict_What = 2 // what would have to go is not decided yet
 	Verdict_REPLACED  Verdict_What = 3 // give it up, as another is taken
 	Verdict_LEFT      Verdict_What = 4 // give it up, as the user is not in its party any more, or is erased
+	Verdict_PLAYS     Verdict_What = 5 // to a party: the user has a seat in another group, …
+	Verdict_RESTS     Verdict_What = 6 // … or no longer
 )
 
 // Enum value maps for Verdict_What.
@@ -91,6 +93,8 @@ var (
 		2: "BUSY",
 		3: "REPLACED",
 		4: "LEFT",
+		5: "PLAYS",
+		6: "RESTS",
 	}
 	Verdict_What_value = map[string]int32{
 		"GRANTED":   0,
@@ -98,6 +102,8 @@ var (
 		"BUSY":      2,
 		"REPLACED":  3,
 		"LEFT":      4,
+		"PLAYS":     5,
+		"RESTS":     6,
 	}
 )
 
@@ -190,6 +196,7 @@ type Holding struct {
 	Switch        bool                   `protobuf:"varint,5,opt,name=switch,proto3" json:"switch,omitempty"` // another one is to go for it
 	Ticket        *wire.Ticket           `protobuf:"bytes,6,opt,name=ticket,proto3" json:"ticket,omitempty"`  // absent: it is a seat
 	Order         uint64                 `protobuf:"varint,7,opt,name=order,proto3" json:"order,omitempty"`   // among those of the user, as stored
+	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`   // as stored, of a party: it was told so
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -273,6 +280,13 @@ func (x *Holding) GetOrder() uint64 {
 	return 0
 }
 
+func (x *Holding) GetPlays() bool {
+	if x != nil {
+		return x.Plays
+	}
+	return false
+}
+
 // Verdict is what the user's side says of a hold.
 type Verdict struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -344,6 +358,7 @@ type Claim struct {
 	Maker         bool                   `protobuf:"varint,5,opt,name=maker,proto3" json:"maker,omitempty"`      // … by this user
 	Party         string                 `protobuf:"bytes,6,opt,name=party,proto3" json:"party,omitempty"`       // that is told when they are taken
 	Reserved      *wire.Seat             `protobuf:"bytes,7,opt,name=reserved,proto3" json:"reserved,omitempty"` // what it is again if it is refused
+	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`      // of a party: its grace has no end while the user sits elsewhere
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -425,6 +440,13 @@ func (x *Claim) GetReserved() *wire.Seat {
 		return x.Reserved
 	}
 	return nil
+}
+
+func (x *Claim) GetPlays() bool {
+	if x != nil {
+		return x.Plays
+	}
+	return false
 }
 
 // Match has a lobby made.
@@ -589,7 +611,7 @@ var File_actors_lobby_claim_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_claim_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/lobby/claim.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x83\x02\n" +
+	"\x18actors/lobby/claim.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x99\x02\n" +
 	"\aHolding\x121\n" +
 	"\x05stage\x18\x01 \x01(\x0e2\x1b.muster.lobby.Holding.StageR\x05stage\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
@@ -597,21 +619,24 @@ const file_actors_lobby_claim_proto_rawDesc = "" +
 	"\x04most\x18\x04 \x01(\rR\x04most\x12\x16\n" +
 	"\x06switch\x18\x05 \x01(\bR\x06switch\x12)\n" +
 	"\x06ticket\x18\x06 \x01(\v2\x11.muster.v1.TicketR\x06ticket\x12\x14\n" +
-	"\x05order\x18\a \x01(\x04R\x05order\"*\n" +
+	"\x05order\x18\a \x01(\x04R\x05order\x12\x14\n" +
+	"\x05plays\x18\b \x01(\bR\x05plays\"*\n" +
 	"\x05Stage\x12\v\n" +
 	"\aCLAIMED\x10\x00\x12\t\n" +
 	"\x05TAKEN\x10\x01\x12\t\n" +
-	"\x05FREED\x10\x02\"\xaf\x01\n" +
+	"\x05FREED\x10\x02\"\xc5\x01\n" +
 	"\aVerdict\x12.\n" +
 	"\x04what\x18\x01 \x01(\x0e2\x1a.muster.lobby.Verdict.WhatR\x04what\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
-	"\x06holder\x18\x03 \x01(\tR\x06holder\"D\n" +
+	"\x06holder\x18\x03 \x01(\tR\x06holder\"Z\n" +
 	"\x04What\x12\v\n" +
 	"\aGRANTED\x10\x00\x12\r\n" +
 	"\tELSEWHERE\x10\x01\x12\b\n" +
 	"\x04BUSY\x10\x02\x12\f\n" +
 	"\bREPLACED\x10\x03\x12\b\n" +
-	"\x04LEFT\x10\x04\"\xbe\x01\n" +
+	"\x04LEFT\x10\x04\x12\t\n" +
+	"\x05PLAYS\x10\x05\x12\t\n" +
+	"\x05RESTS\x10\x06\"\xd4\x01\n" +
 	"\x05Claim\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05among\x18\x02 \x01(\rR\x05among\x12\x18\n" +
@@ -619,7 +644,8 @@ const file_actors_lobby_claim_proto_rawDesc = "" +
 	"\x05first\x18\x04 \x01(\bR\x05first\x12\x14\n" +
 	"\x05maker\x18\x05 \x01(\bR\x05maker\x12\x14\n" +
 	"\x05party\x18\x06 \x01(\tR\x05party\x12+\n" +
-	"\breserved\x18\a \x01(\v2\x0f.muster.v1.SeatR\breserved\"d\n" +
+	"\breserved\x18\a \x01(\v2\x0f.muster.v1.SeatR\breserved\x12\x14\n" +
+	"\x05plays\x18\b \x01(\bR\x05plays\"d\n" +
 	"\x05Match\x12+\n" +
 	"\x05shown\x18\x01 \x01(\v2\x15.muster.v1.LobbyMatchR\x05shown\x12.\n" +
 	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\"0\n" +

@@ -48,7 +48,7 @@ func (s *Step) attend(user string) {
 	seat := s.seats[user]
 	if lost := s.losses[user]; lost != 0 && lost+unseenLoss <= s.Now {
 		delete(s.losses, user)
-		seat.Shown.State, seat.Shown.Until, seat.Lost = Disconnected, uint64(after(lost, s.grace())), lost
+		seat.Shown.State, seat.Shown.Until, seat.Lost = Disconnected, uint64(s.graceEnd(seat, lost)), lost
 		s.headDirty = true // which says that this time is of this term
 		s.touch(user, "")
 	}
@@ -68,16 +68,31 @@ func (l *Lobby) Away() []string {
 	return slices.DeleteFunc(l.users(), func(user string) bool { return l.seats[user].Shown.State != Disconnected })
 }
 
-// grace is how long a seat is kept in this phase. A party that has gone to play waits as long as a game does.
+// grace is how long a seat is kept in this phase.
 func (s *Step) grace() int64 {
-	open, game := setting(s.Settings.GraceMs, usualGrace), setting(s.Settings.GameGraceMs, usualGameGrace)
-	switch {
-	case s.Running():
-		return game
-	case s.head.Went != "":
-		return max(open, game)
+	if s.Running() {
+		return setting(s.Settings.GameGraceMs, usualGameGrace)
 	}
-	return open
+	return setting(s.Settings.GraceMs, usualGrace)
+}
+
+// graceEnd is when a grace ends that begins at a time; 0: never. A party waits while its member has a seat in a game.
+func (s *Step) graceEnd(seat *Seat, from int64) int64 {
+	if seat.Claim.GetPlays() {
+		return 0
+	}
+	return after(from, s.grace())
+}
+
+// plays notes whether a member of a party has a seat in a game. When it has no longer, its grace begins anew.
+func (s *Step) plays(user string, on bool) {
+	seat := s.seats[user]
+	if seat.Claim.Plays = on; seat.Shown.State != Disconnected {
+		s.untold = append(s.untold, core.Put{Row: seatRow(user), Value: seat})
+		return
+	}
+	seat.Shown.Until = uint64(s.graceEnd(seat, s.Now))
+	s.touch(user, "")
 }
 
 func (s *Step) unreadyAt(seat *Seat) int64 {
@@ -88,7 +103,7 @@ func (s *Step) unreadyAt(seat *Seat) int64 {
 func (s *Step) regrace() {
 	for _, user := range s.Away() {
 		seat := s.seats[user]
-		until := after(seat.Lost, s.grace())
+		until := s.graceEnd(seat, seat.Lost)
 		if !s.Running() && until != 0 {
 			until = core.Earlier(int64(seat.Shown.Until), s.Now+s.grace())
 		}

@@ -91,7 +91,7 @@ func (s *Step) Start(user string) Refusal {
 	case s.Phase() != wire.PhaseOpen:
 		return Refusal{}
 	case s.Short():
-		return refuse(core.Conflict, "a type of seat has fewer players than its min")
+		return refuse(core.Conflict, "a type of seat has fewer players than its min, or a match is not complete")
 	}
 	if s.Plays(user) {
 		s.Ready(user, true)

@@ -82,8 +82,11 @@ func (s *Step) Overbooked() bool {
 	return over
 }
 
-// Short reports that a type has fewer members than it needs.
+// Short reports that a type has fewer members than it needs, or that a match is not complete.
 func (s *Step) Short() bool {
+	if len(s.head.Awaited) > 0 {
+		return true
+	}
 	members := map[string]uint32{}
 	for user, seat := range s.seats {
 		if s.Member(user) {

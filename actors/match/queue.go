@@ -22,6 +22,7 @@ type Queue struct {
 	tickets []*ticket // by their ids, which is by age
 	byUser  map[string]*ticket
 	byRoom  map[string][]*ticket // of matches
+	pending int                  // tickets without a state
 	refused chat.Refusals
 
 	looked, next int64 // when all tickets were looked at, and will be, Unix ms
@@ -65,7 +66,9 @@ func (q *Queue) Follow(pools map[string]*Pool) {
 }
 
 func (q *Queue) hold(t *ticket) {
-	q.tickets = append(q.tickets, t)
+	if q.tickets = append(q.tickets, t); t.Ticket.State == "" {
+		q.pending++
+	}
 	for _, user := range t.Ticket.Users {
 		q.byUser[user] = t
 	}
@@ -89,6 +92,12 @@ func (q *Queue) Deadline() (time.Time, bool) {
 
 // Idle implements chat.Actor.
 func (q *Queue) Idle(now time.Time) bool { return len(q.tickets) == 0 && q.Stay.Idle(now) }
+
+// Pends reports that a command would only go on waiting.
+func (q *Queue) Pends(in *chat.Input) bool {
+	t := q.byUser[in.User]
+	return t != nil && t.Ticket.State == ""
+}
 
 // step is one input under way.
 type step struct {

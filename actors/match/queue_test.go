@@ -9,6 +9,7 @@ import (
 
 	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/lobby"
 	"muster/clients/wire"
 )
 
@@ -53,6 +54,21 @@ func TestMatchIsJoined(t *testing.T) {
 	}
 }
 
+func TestMatchStartsWhenAllHaveCome(t *testing.T) {
+	w := pool("")
+	w.kinds["arena"].Lobby.Start = "ready"
+	w.queue(t, "ann", "bob")
+	w.pass(time.Second)
+	room := w.ticket("ann").Room
+	for i, user := range []string{"ann", "bob"} {
+		w.want(t, core.OK, user, room, join)
+		w.want(t, core.OK, user, room, `{"lobby.ready":{"ready":true}}`)
+		if phase := w.lobby(room).Phase; (phase == wire.PhaseOpen) != (i == 0) {
+			t.Errorf("%s is ready, and the lobby %s", user, phase)
+		}
+	}
+}
+
 func TestWhoDoesNotComeIsOut(t *testing.T) {
 	for how, stayAway := range map[string]func(w *world, room string){
 		"quits":  func(w *world, room string) { w.want(t, core.OK, "bob", room, quit) },
@@ -89,6 +105,32 @@ func TestOneTicketInAGroup(t *testing.T) {
 	w.pass(11 * time.Second)
 	w.wantTickets(t, expired, "ann")
 	w.want(t, core.NotFound, "ann", "nowhere", queues)
+}
+
+func TestQueueIsBounded(t *testing.T) {
+	w := pool("")
+	q, in := w.wake(name{chat.QueueKind, "q"}).core, w.send("first", "q", queues).in
+	ask := func(user int) chat.Output {
+		in.User = fmt.Sprint(user)
+		return q.Step(w.now, &in, nil)
+	}
+	for user := 1; user < maxPending; user++ {
+		ask(user)
+	}
+	if r := ask(maxPending).Reply; r.Code != core.Busy {
+		t.Fatalf("while no user's shard answers: %+v", r)
+	}
+	w.settle()
+	for user := maxPending; user < maxTickets; user++ {
+		granted := &chat.Told_Verdict{Verdict: &lobby.Verdict{Number: ask(user).Tells[0].What.GetHold().Number}}
+		q.Step(w.now, &chat.Input{From: in.User, Told: &chat.Told{What: granted}}, nil)
+	}
+	if r := ask(maxTickets).Reply; r.Code != core.Limit {
+		t.Errorf("one ticket more: %+v", r)
+	}
+	if out := q.Step(w.now, &chat.Input{Due: true}, nil); len(out.Tells) == 0 || len(out.Puts) > atOnce {
+		t.Errorf("one look makes %d matches in %d rows", len(out.Tells), len(out.Puts))
+	}
 }
 
 func TestAttributesCannotBeForged(t *testing.T) {

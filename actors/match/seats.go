@@ -63,7 +63,7 @@ func Mine(rows core.Rows) *wire.LobbyMineReply {
 // Step implements chat.Actor.
 func (u *Seats) Step(now time.Time, in *chat.Input, rows core.Rows) (out chat.Output) {
 	u.Use(now, in)
-	s, said := seating{holdsOf(rows), &out}, hold{in.Told.GetHold(), in.From}
+	s, said := &seating{holdsOf(rows), &out}, hold{in.Told.GetHold(), in.From}
 	switch {
 	case in.Wire != nil:
 		out.Reply.Wire = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: Mine(rows)}}
@@ -77,6 +77,7 @@ func (u *Seats) Step(now time.Time, in *chat.Input, rows core.Rows) (out chat.Ou
 	default:
 		s.free(said)
 	}
+	s.tellParties()
 	return out
 }
 
@@ -87,7 +88,7 @@ type seating struct {
 }
 
 // rivals are the other holds that count against the limit of one.
-func (s seating) rivals(h hold) []hold {
+func (s *seating) rivals(h hold) []hold {
 	return slices.DeleteFunc(slices.Clone(s.all), func(o hold) bool {
 		return o.holder == h.holder || o.Group != h.Group || (o.Ticket == nil) != (h.Ticket == nil)
 	})
@@ -98,7 +99,7 @@ func taken(holds []hold) []hold {
 }
 
 // stored is the hold that a tell is about, unless that is gone.
-func (s seating) stored(said hold) (hold, bool) {
+func (s *seating) stored(said hold) (hold, bool) {
 	i := slices.IndexFunc(s.all, func(h hold) bool { return h.holder == said.holder && h.Number == said.Number })
 	if i < 0 {
 		return hold{}, false
@@ -106,7 +107,7 @@ func (s seating) stored(said hold) (hold, bool) {
 	return s.all[i], true
 }
 
-func (s seating) claim(h hold) {
+func (s *seating) claim(h hold) {
 	switch rivals := s.rivals(h); {
 	case len(rivals) >= int(h.Most) && !h.Switch:
 		s.tell(h, &lobby.Verdict{What: lobby.Verdict_ELSEWHERE, Holder: rivals[0].holder})
@@ -123,7 +124,7 @@ func (s seating) claim(h hold) {
 }
 
 // take notes that a hold is for good, or what has become of a ticket. Only now does another one go for it.
-func (s seating) take(said hold) {
+func (s *seating) take(said hold) {
 	h, known := s.stored(said)
 	if !known {
 		return
@@ -141,7 +142,7 @@ func (s seating) take(said hold) {
 	s.push(said.Ticket)
 }
 
-func (s seating) free(said hold) {
+func (s *seating) free(said hold) {
 	if h, known := s.stored(said); known {
 		s.drop(h)
 	}
@@ -153,27 +154,52 @@ func (s seating) free(said hold) {
 	}
 }
 
+// partyGroup is that of the lobbies which wait for a member as long as its game does.
+const partyGroup = "party"
+
+// tellParties ends a step: it tells them whether the user has a seat in another group.
+func (s *seating) tellParties() {
+	seats := slices.DeleteFunc(taken(s.all), func(h hold) bool { return h.Ticket != nil })
+	plays, news := slices.ContainsFunc(seats, func(h hold) bool { return h.Group != partyGroup }), lobby.Verdict_RESTS
+	if plays {
+		news = lobby.Verdict_PLAYS
+	}
+	for _, h := range seats {
+		if h.Group == partyGroup && h.Plays != plays {
+			h.Plays = plays
+			s.put(h)
+			s.tell(h, &lobby.Verdict{What: news})
+		}
+	}
+}
+
 // erase forgets a user. Its lobbies are told by its list of conversations, with the other rooms.
-func (s seating) erase() {
-	for _, h := range s.all {
+func (s *seating) erase() {
+	for _, h := range slices.Clone(s.all) {
 		if s.drop(h); h.Ticket != nil {
 			s.tell(h, &lobby.Verdict{What: lobby.Verdict_LEFT})
 		}
 	}
 }
 
-func (s seating) release(h hold, why lobby.Verdict_What) {
+func (s *seating) release(h hold, why lobby.Verdict_What) {
 	s.drop(h)
 	s.tell(h, &lobby.Verdict{What: why})
 }
 
-func (s seating) put(h hold) {
+func (s *seating) put(h hold) {
+	if _, known := s.stored(h); !known {
+		s.all = append(s.all, h)
+	}
 	s.out.Puts = append(s.out.Puts, core.Put{Row: holdRow(h.holder), Value: h.Holding})
 }
 
-func (s seating) drop(h hold) { s.out.Puts = append(s.out.Puts, core.Put{Row: holdRow(h.holder)}) }
+func (s *seating) drop(h hold) {
+	s.all = slices.DeleteFunc(s.all, func(o hold) bool { return o.holder == h.holder })
+	s.out.Puts = append(s.out.Puts, core.Put{Row: holdRow(h.holder)})
+}
 
-func (s seating) tell(h hold, v *lobby.Verdict) {
+func (s *seating) tell(h hold, v *lobby.Verdict) {
 	kind := chat.RoomKind
 	if h.Ticket != nil {
 		kind = chat.QueueKind
@@ -183,7 +209,7 @@ func (s seating) tell(h hold, v *lobby.Verdict) {
 }
 
 // push tells the user's sessions of a ticket, unless that has never waited.
-func (s seating) push(t *wire.Ticket) {
+func (s *seating) push(t *wire.Ticket) {
 	if t.GetState() != "" {
 		s.out.Alone = &wire.Push{Ticket: t}
 	}

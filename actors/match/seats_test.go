@@ -57,12 +57,13 @@ func TestSeveralSeatsInAGroup(t *testing.T) {
 func TestRefusedCreateMakesNoLobby(t *testing.T) {
 	w := newWorld()
 	w.open(t, "game:a", "ann")
-	w.want(t, core.Elsewhere, "ann", "game:b", `{"room.create":{"members":["bob"]}}`)
+	w.want(t, core.Elsewhere, "", "game:b", `{"room.create":{"members":["ann","bob"]}}`)
+	w.want(t, core.Elsewhere, "ann", "game:b", `{"room.create":{}}`)
 	if l := w.lobby("game:b"); l != nil || len(w.rowsOf("bob")) > 0 {
 		t.Fatalf("there is %v, and Bob has %v", l, w.rowsOf("bob"))
 	}
-	r := w.want(t, core.OK, "ann", "game:b", `{"room.create":{"switch":true,"members":["bob"]}}`).GetRoomCreate()
-	if r.Role != "owner" || r.Members != 2 {
+	r := w.want(t, core.OK, "ann", "game:b", `{"room.create":{"switch":true}}`).GetRoomCreate()
+	if r.Role != "owner" || r.Members != 1 {
 		t.Errorf("made: %v", r)
 	}
 	w.wantSeats(t, "game:a", "")
@@ -73,6 +74,20 @@ func TestClientsChooseNoGroup(t *testing.T) {
 	w.want(t, core.Denied, "ann", "game:a", `{"room.create":{"settings":{"lobby":{"group":"mine"}}}}`)
 	w.open(t, "game:a", "ann")
 	w.want(t, core.Denied, "", "game:a", `{"room.set":{"settings":{"lobby":{"group_seats":9}}}}`)
+}
+
+func TestNobodyIsPulledOutOfItsGame(t *testing.T) {
+	w := newWorld()
+	w.open(t, "game:a", "ann")
+	w.want(t, core.Denied, "eve", "game:b", `{"room.create":{"members":["ann"],"switch":true}}`)
+	w.want(t, core.OK, "eve", "game:b", `{"room.create":{"settings":{"join":"ask"}}}`)
+	w.want(t, core.Denied, "eve", "game:b", `{"room.add":{"users":["bob"]}}`)
+	w.want(t, core.OK, "bob", "game:b", join)
+	w.want(t, core.OK, "eve", "game:b", `{"room.add":{"users":["bob"]}}`)
+	w.wantSeats(t, "game:b", "bob eve")
+	w.want(t, core.OK, "eve", "plain:p", `{"room.create":{"members":["ann"],"settings":{"lobby":{}}}}`)
+	w.want(t, core.BadRequest, "eve", "game:b", `{"room.join":{"party":"plain:p","switch":true}}`)
+	w.wantSeats(t, "game:a", "ann")
 }
 
 func TestPendingSeatCountsAndIsGivenUp(t *testing.T) {
@@ -132,9 +147,26 @@ func TestPartyComesOnlyWhereItsMembersMay(t *testing.T) {
 	const together = `{"room.join":{"party":"party:p"}}`
 	w := newWorld()
 	w.open(t, "party:p", "ann", "bob")
-	w.want(t, core.OK, "x", "game:a", `{"room.create":{"members":["ann"],"settings":{"join":"invite"}}}`)
+	w.want(t, core.OK, "x", "game:a", `{"room.create":{"settings":{"join":"invite"}}}`)
+	w.want(t, core.OK, "", "game:a", `{"room.add":{"users":["ann"]}}`)
 	w.want(t, core.Denied, "ann", "game:a", together)
 	w.want(t, core.OK, "x", "game:a", `{"lobby.invite":{"users":["bob"]}}`)
 	w.want(t, core.OK, "ann", "game:a", together)
 	w.wantSeats(t, "game:a", "ann bob x")
+}
+
+func TestPartyWaitsAsLongAsTheGame(t *testing.T) {
+	w := newWorld()
+	w.here = func(user string) bool { return user == "ann" }
+	w.want(t, core.OK, "ann", "party:p", `{"room.create":{"settings":{"lobby":{"grace_ms":5000}}}}`)
+	w.want(t, core.OK, "bob", "party:p", join)
+	w.want(t, core.OK, "cid", "party:p", join)
+	w.open(t, "game:a", "bob")
+	w.pass(time.Minute)
+	w.wantSeats(t, "party:p", "ann bob")
+	w.want(t, core.OK, "bob", "game:a", quit)
+	w.pass(4 * time.Second)
+	w.wantSeats(t, "party:p", "ann bob")
+	w.pass(2 * time.Second)
+	w.wantSeats(t, "party:p", "ann")
 }

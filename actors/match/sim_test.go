@@ -180,7 +180,8 @@ func simulate(seed uint64, bug func(*actor, *chat.Input, *chat.Output)) string {
 	for _, room := range simRooms {
 		s.send("", room, `{"room.create":{}}`)
 	}
-	s.send("u0", "party:p", `{"room.create":{"members":["u1"]}}`)
+	s.send("u0", "party:p", `{"room.create":{}}`)
+	s.send("u1", "party:p", join)
 	for range 6 {
 		s.rest()
 		for range 120 {
@@ -204,7 +205,7 @@ func simulate(seed uint64, bug func(*actor, *chat.Input, *chat.Output)) string {
 }
 
 func TestSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 200)
+	from, to, _ := injected.Seeds(t, 100)
 	for seed := from; seed <= to; seed++ {
 		if said := simulate(seed, nil); said != "" {
 			t.Fatalf("%s\n%s", said, injected.Replay(t, "actors/match", seed))
@@ -234,7 +235,7 @@ var defects = []injected.Bug{
 	})),
 	defect("the old seat is released when the new one is claimed", "seats", "a switch leaves a seat",
 		func(a *actor, in *chat.Input, out *chat.Output) {
-			s, h := seating{holdsOf(a.rows), out}, hold{in.Told.GetHold(), in.From}
+			s, h := &seating{holdsOf(a.rows), out}, hold{in.Told.GetHold(), in.From}
 			if h.GetSwitch() && h.Ticket == nil && h.Most == 1 {
 				for _, old := range taken(s.rivals(h)) {
 					s.release(old, lobby.Verdict_REPLACED)

@@ -31,6 +31,7 @@ const (
 
 const (
 	maxTickets = 20_000
+	maxPending = 1024
 	usualTTL   = 300_000 // ms
 )
 
@@ -64,6 +65,8 @@ func (s *step) add(m *wire.QueueJoin) chat.Reply {
 		return refuse(core.Full, "the pool takes parties of at most %d", s.pool.teamSize())
 	case len(s.tickets) >= maxTickets:
 		return refuse(core.Limit, "a pool has at most %d tickets", maxTickets)
+	case s.pending >= maxPending:
+		return refuse(core.Busy, "too many wait to join")
 	}
 	t := &ticket{Entry: Entry{Ticket: &wire.Ticket{
 		Pool: s.name, Party: m.Party, Attributes: all.String(), Regions: pings.String(),
@@ -98,6 +101,7 @@ func (s *step) verdict(v *lobby.Verdict) {
 	case lobby.Verdict_GRANTED:
 		t.Awaited = slices.DeleteFunc(t.Awaited, func(user string) bool { return user == s.in.From })
 		if len(t.Awaited) == 0 {
+			s.pending--
 			s.become(t, waiting)
 		} else {
 			s.put(t)
@@ -152,6 +156,8 @@ func (s *step) end(t *ticket, reason string) {
 	if t.Ticket.State != "" {
 		t.Ticket.State, t.Ticket.Reason = ended, reason
 		s.report(t)
+	} else {
+		s.pending--
 	}
 	s.out.Puts = append(s.out.Puts, core.Put{Row: ticketRow(t.Ticket.Id)})
 	s.tell(t, &lobby.Holding{Stage: lobby.Holding_FREED})

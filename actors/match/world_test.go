@@ -29,6 +29,7 @@ type world struct {
 	tokens map[string]string         // attributes, by user
 	pushed map[string][]*wire.Ticket // by user
 
+	here  func(user string) bool // in any lobby; nil: not known
 	bug   func(a *actor, in *chat.Input, out *chat.Output)
 	watch func(a *actor, in *chat.Input, out *chat.Output)
 }
@@ -114,7 +115,7 @@ func (a *actor) kill() { a.core, a.waiting = nil, nil }
 
 func (w *world) step(to name, c *call) {
 	a := w.wake(to)
-	c.in.Defaults = w.kinds[wire.KindOf(to.id)]
+	c.in.Defaults, c.in.World.Here = w.kinds[wire.KindOf(to.id)], w.here
 	out := a.core.Step(w.now, &c.in, a.rows)
 	if w.bug != nil {
 		w.bug(a, &c.in, &out)

@@ -20,7 +20,10 @@ func queue[M interface{ GetPool() string }](
 		if !wire.ValidPool(m.GetPool()) {
 			return Bad("%s.pool: %s", name, wantPool)
 		}
-		return check(from, m).In(name)
+		if !from.Backend && name != "queue.join" && name != "queue.leave" {
+			return Denied(name + ": only the application matches tickets")
+		}
+		return check(from, m)
 	}, func(_ Caller, m M) (string, string) { return m.GetPool(), "" })
 	l.room = nil // no token that is confined has to do with it
 	return l
@@ -40,12 +43,12 @@ func party(id string) *Fault {
 	if id == "" {
 		return nil
 	}
-	return madeRoom(id).In("party")
+	return madeRoom(id)
 }
 
 func withParty(m *wire.RoomJoin) *Fault {
 	if m.Party != "" && (m.Wait || m.Party == m.Room) {
-		return Bad("party: it neither waits in line nor joins itself")
+		return Bad("it neither waits in line nor joins itself")
 	}
 	return party(m.Party)
 }
@@ -54,7 +57,7 @@ func checkMine(from Caller, _ *wire.LobbyMine) *Fault { return aUser(from).In("l
 
 func aUser(from Caller) *Fault {
 	if from.User == "" {
-		return Bad("user: name one")
+		return Bad("whose? name a user")
 	}
 	return nil
 }
@@ -63,49 +66,44 @@ func checkQueueJoin(from Caller, m *wire.QueueJoin) *Fault {
 	var pings map[string]uint16
 	switch {
 	case m.Attributes != "" && !wire.ValidAttributes([]byte(m.Attributes)):
-		return Bad("attributes: " + wire.WantAttributes)
+		return Bad("queue.join.attributes: " + wire.WantAttributes)
 	case m.Regions != "" && (len(m.Regions) > wire.MaxAttributes || json.Unmarshal([]byte(m.Regions), &pings) != nil):
-		return Bad(`regions: want whole milliseconds by region, such as {"eu":35}, in at most 1 KiB`)
+		return Bad(`queue.join.regions: want whole milliseconds by region, such as {"eu":35}, in at most 1 KiB`)
 	case m.TtlMs != 0 && (m.TtlMs < wire.MinTicketMs || m.TtlMs > wire.MaxTicketMs):
-		return Bad("ttl_ms: want %d to %d", wire.MinTicketMs, wire.MaxTicketMs)
+		return Bad("queue.join.ttl_ms: want %d to %d", wire.MinTicketMs, wire.MaxTicketMs)
 	}
-	return cmp.Or(aUser(from), party(m.Party))
+	return cmp.Or(aUser(from).In("queue.join"), party(m.Party).In("queue.join.party"))
 }
 
-func checkQueueLeave(from Caller, _ *wire.QueueLeave) *Fault { return aUser(from) }
+func checkQueueLeave(from Caller, _ *wire.QueueLeave) *Fault { return aUser(from).In("queue.leave") }
 
-func aMatcher(from Caller) *Fault {
-	if !from.Backend {
-		return Denied("only the application matches tickets")
+func checkQueueClaim(_ Caller, m *wire.QueueClaim) *Fault {
+	if m.Limit > wire.MaxClaim {
+		return Over("queue.claim.limit: more than %d", wire.MaxClaim)
 	}
 	return nil
 }
 
-func checkQueueClaim(from Caller, m *wire.QueueClaim) *Fault {
-	if m.Limit > wire.MaxClaim {
-		return cmp.Or(aMatcher(from), Over("limit: more than %d", wire.MaxClaim))
-	}
-	return aMatcher(from)
-}
-
-func aClaim(from Caller, claim uint64) *Fault {
+func aClaim(claim uint64) *Fault {
 	if claim == 0 {
-		return cmp.Or(aMatcher(from), Bad("claim: missing"))
+		return Bad("missing")
 	}
-	return aMatcher(from)
+	return nil
 }
 
-func checkQueueRelease(from Caller, m *wire.QueueRelease) *Fault { return aClaim(from, m.Claim) }
+func checkQueueRelease(_ Caller, m *wire.QueueRelease) *Fault {
+	return aClaim(m.Claim).In("queue.release.claim")
+}
 
-func checkQueueCommit(from Caller, m *wire.QueueCommit) *Fault {
+func checkQueueCommit(_ Caller, m *wire.QueueCommit) *Fault {
 	ids := map[uint64]bool{}
 	for _, t := range m.Tickets {
 		ids[t.Id] = true
 	}
 	if n := len(m.Tickets); n == 0 || n > wire.MaxClaim || len(ids) != n {
-		return cmp.Or(aMatcher(from), Bad("tickets: want 1 to %d different ones", wire.MaxClaim))
+		return Bad("queue.commit.tickets: want 1 to %d different ones", wire.MaxClaim)
 	}
-	return aClaim(from, m.Claim)
+	return aClaim(m.Claim).In("queue.commit.claim")
 }
 
 // partyOf is the party that a command is for, if any.

@@ -239,7 +239,7 @@ func oneself(from Caller, name, room string) *Fault {
 }
 
 func checkJoin(from Caller, m *wire.RoomJoin) *Fault {
-	return cmp.Or(checkWay(from, m), wishes(from, m), withParty(m).In("room.join"))
+	return cmp.Or(checkWay(from, m), wishes(from, m), withParty(m).In("room.join.party"))
 }
 
 func checkQuit(from Caller, m *wire.RoomQuit) *Fault { return oneself(from, "room.quit", m.Room) }

@@ -1,0 +1,255 @@
+//go:build !race
+
+package node_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"muster/clients/wire"
+	"muster/edge/auth"
+	"muster/node"
+)
+
+const gamersKey = "a-secret-of-32-bytes-for-the-gamers"
+
+// gamer speaks the protocol itself.
+type gamer struct {
+	t       *testing.T
+	ctx     context.Context
+	ws      *websocket.Conn
+	tickets []*wire.Ticket // that were pushed, and not looked at yet
+}
+
+func newGamer(ctx context.Context, t *testing.T, n *node.Node, user, attributes string) *gamer {
+	ws, _, err := websocket.Dial(ctx, n.URL(), &websocket.DialOptions{Subprotocols: []string{wire.Subprotocol}})
+	must(0, err)
+	t.Cleanup(func() { ws.CloseNow() })
+	claims := auth.Claims{User: user, Caps: auth.All(), Attributes: []byte(attributes)}
+	g := &gamer{t: t, ctx: ctx, ws: ws}
+	token := must((&node.Config{JWTKey: gamersKey}).Sign(claims, time.Hour))
+	g.want(user, `"connect":{"token":%q,"device_id":"d"}`, token)
+	return g
+}
+
+func (g *gamer) read() *wire.Reply {
+	_, frame, err := g.ws.Read(g.ctx)
+	r := &wire.Reply{}
+	must(0, err)
+	must(0, wire.Decode(frame, r))
+	if t := r.GetPush().GetTicket(); t != nil {
+		g.tickets = append(g.tickets, t)
+	} else if r.Body == nil {
+		must(0, g.ws.Write(g.ctx, websocket.MessageText, []byte("{}")))
+	}
+	return r
+}
+
+// want sends a command for as long as its answer says so, and then wants that to hold a text.
+func (g *gamer) want(text, command string, args ...any) *wire.Reply {
+	g.t.Helper()
+	for {
+		must(0, g.ws.Write(g.ctx, websocket.MessageText, fmt.Appendf(nil, `{"id":1,`+command+"}", args...)))
+		r := g.read()
+		for r.Id == 0 {
+			r = g.read()
+		}
+		if r.GetError().GetRetryable() {
+			<-time.After(50 * time.Millisecond)
+			continue
+		}
+		if got := string(r.AppendJSON(nil)); !strings.Contains(got, text) {
+			g.t.Fatalf("%s: %s, want %s", fmt.Sprintf(command, args...), got, text)
+		}
+		return r
+	}
+}
+
+// ticket waits for the push of one in a state.
+func (g *gamer) ticket(state string) *wire.Ticket {
+	for ; ; g.read() {
+		if i := slices.IndexFunc(g.tickets, func(t *wire.Ticket) bool { return t.State == state }); i >= 0 {
+			defer func() { g.tickets = g.tickets[i+1:] }()
+			return g.tickets[i]
+		}
+	}
+}
+
+// untilAnswered sends a call without a body until its answer matches, and returns the groups of the match.
+func untilAnswered(ctx context.Context, t *testing.T, n *node.Node, method, path, pattern string) []string {
+	t.Helper()
+	for text := ""; ; <-time.After(50 * time.Millisecond) {
+		r := must(http.NewRequestWithContext(ctx, method, fmt.Sprint("http://", n.APIAddr(), path), nil))
+		r.Header.Set("Authorization", "Bearer "+backendKey)
+		r.Close = true
+		answer, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatalf("%s %s: %v; last %.2000s, want %s", method, path, err, text, pattern)
+		}
+		text = string(must(io.ReadAll(answer.Body)))
+		answer.Body.Close()
+		if m := regexp.MustCompile(pattern).FindStringSubmatch(strings.TrimSpace(text)); m != nil {
+			return m
+		}
+	}
+}
+
+// guidePools is the configuration in docs/matchmaking.md.
+func guidePools() (cfg node.Config) {
+	text := string(must(os.ReadFile("../docs/matchmaking.md")))
+	for _, m := range regexp.MustCompile(`(?m)^  - '?((arena|ranked):.*?)'?$`).FindAllStringSubmatch(text, -1) {
+		if m[2] == "arena" {
+			cfg.RoomDefaults = append(cfg.RoomDefaults, m[1])
+		} else {
+			cfg.Pools = append(cfg.Pools, m[1])
+		}
+	}
+	return cfg
+}
+
+// The pool of the guide makes five against five of a party and eight others.
+func TestMatchmakingOverSockets(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	cfg := guidePools()
+	cfg.RoomDefaults = append(cfg.RoomDefaults, "party:lobby.group=party", "party:join=everyone")
+	cfg.JWTKey, cfg.APIKey, cfg.RoomEvents = gamersKey, []string{backendKey}, []string{"arena"}
+	n := start(t, cfg)
+	const queue = `"queue.join":{"pool":"ranked","attributes":{"mode":"flag"},"regions":{"eu":20,"mars":1}%s}`
+	ann, bob := newGamer(ctx, t, n, "ann", `{"rating":1000}`), newGamer(ctx, t, n, "bob", `{"rating":2000}`)
+	for command, want := range map[string]string{
+		`"queue.join":{"pool":"a:b"}`:                              "queue.join.pool: want the name",
+		`"queue.join":{"pool":"casual"}`:                           "UNKNOWN_TARGET",
+		`"queue.join":{"pool":"ranked","attributes":{"rating":1}}`: "not a client's to say",
+		`"queue.join":{"pool":"ranked","attributes":{"mode":[]}}`:  "queue.join.attributes: want an object",
+		`"queue.join":{"pool":"ranked","attributes":{"mode":1}}`:   "queue.join.regions: want the milliseconds",
+		`"queue.join":{"pool":"ranked","regions":{"eu":-1}}`:       "queue.join.regions: want whole",
+		`"queue.join":{"pool":"ranked","ttl_ms":1}`:                "queue.join.ttl_ms",
+		`"queue.join":{"pool":"ranked","party":"party:none"}`:      "UNKNOWN_TARGET",
+		`"queue.claim":{"pool":"ranked"}`:                          "PERMISSION_DENIED",
+		`"queue.release":{"pool":"ranked","claim":1}`:              "PERMISSION_DENIED",
+		`"queue.commit":{"pool":"ranked","claim":1}`:               "PERMISSION_DENIED",
+	} {
+		ann.want(want, "%s", command)
+	}
+	party := ann.want("owner", `"room.create":{"kind":"party","client_id":%q}`, newID()).GetRoomCreate().Room
+	bob.want("member", `"room.join":{"room":%q,"client_id":%q}`, party, newID())
+	old := bob.want("owner", `"room.create":{"kind":"arena","client_id":%q}`, newID()).GetRoomCreate().Room
+	bob.want("PERMISSION_DENIED", queue, fmt.Sprintf(`,"party":%q`, party))
+	ann.want(`"users":["ann","bob"]`, queue, fmt.Sprintf(`,"party":%q`, party))
+
+	newGamer(ctx, t, n, "erased", `{"rating":1500}`).want("waiting", queue, "")
+	untilAnswered(ctx, t, n, "DELETE", "/v1/users/erased", "^{}$")
+	untilAnswered(ctx, t, n, "GET", "/v1/events?types=queue.ticket", `"users":\["erased"\][^}]*"reason":"left"`)
+	untilAnswered(ctx, t, n, "GET", "/v1/users/erased/seats", "^{}$")
+
+	all := []*gamer{ann, bob}
+	for i := range 8 {
+		all = append(all, newGamer(ctx, t, n, fmt.Sprint("solo", i), `{"rating":1520}`))
+		all[i+2].want("waiting", queue, "")
+	}
+	room, teams := "", map[string]int{}
+	for _, g := range all {
+		m := g.ticket("matched")
+		if room = m.Room; g == bob {
+			g.want(fmt.Sprintf(`"data":{"room":%q,"user":"bob"}`, old), `"room.join":{"room":%q}`, room)
+		}
+		g.want(`"match":{"pool":"ranked","region":"eu"`, `"room.join":{"room":%q,"switch":true}`, room)
+		teams[m.Type]++
+	}
+	for _, g := range all {
+		if m := g.ticket("ended"); m.Reason != "joined" || m.Room != room || teams[m.Type] != 5 {
+			t.Errorf("%v; the teams of %s are %v", m, room, teams)
+		}
+	}
+	bob.want(fmt.Sprintf(`{"seats":[{"room":%q,"group":"party"},{"room":%q,"group":"game"}]}`, party, room),
+		`"lobby.mine":{}`)
+	untilAnswered(ctx, t, n, "GET", "/metrics", `muster_tickets_total{change="joined"} 9\n`)
+
+	next := all[2].want("owner", `"room.create":{"kind":"arena","client_id":%q,"switch":true,`+
+		`"settings":{"lobby":{"code":true}}}`, newID()).GetRoomCreate()
+	ann.want("ELSEWHERE", `"room.join":{"code":%q,"party":%q}`, next.Lobby.Code, party)
+	ann.want(`"user":"bob"`, `"room.join":{"code":%q,"party":%q,"switch":true}`, next.Lobby.Code, party)
+	untilAnswered(ctx, t, n, "GET", "/v1/rooms/"+party, fmt.Sprintf(`"went":%q`, next.Room))
+}
+
+// Users switch between lobbies while a node dies, and each ends with the one seat that it was told last. Tickets that
+// waited then are matched afterwards without anybody asking.
+func TestSeatsAndTicketsOutliveANode(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	const lobbies, users, pools = 8, 12, 8 // so that some of each are led by the node that dies
+	cfg := node.Config{APIKey: []string{backendKey}, RoomEvents: []string{"game"}, RoomDefaults: []string{
+		`game:lobby={"group":"game","capacity":20,"grace_ms":900000,"empty_ms":900000}`,
+	}}
+	for i := range pools { // a ticket is enough after 4 s
+		for rule := range strings.FieldsSeq("kind=game min=2..1 widen_ms=4000") {
+			cfg.Pools = append(cfg.Pools, fmt.Sprintf("p%d:%s", i, rule))
+		}
+	}
+	nodes := must(node.StartCluster(ctx, 3, cfg))
+	defer nodes.Stop()
+	post := func(want, body, path string, args ...any) {
+		if got := postSoon(ctx, nodes[1], fmt.Sprintf(path, args...), body); !strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %s", fmt.Sprintf(path, args...), got, want)
+		}
+	}
+	for i := range lobbies {
+		post("epoch", fmt.Sprintf(`{"room":"game:%d","members":["host%[1]d"]}`, i), "/v1/rooms")
+	}
+	var busy, done sync.WaitGroup
+	killed, last := make(chan struct{}), make([]int, users)
+	busy.Add(users)
+	for u := range users {
+		done.Go(func() {
+			for n, left := 0, 3; left > 0; n++ {
+				last[u] = (u + n) % lobbies
+				body := fmt.Sprintf(`{"switch":true,"client_id":%q}`, newID())
+				post(`"role":`, body, "/v1/rooms/game:%d/join?user=u%d", last[u], u)
+				if n == 0 {
+					busy.Done()
+				}
+				select {
+				case <-killed:
+					left--
+				default:
+				}
+			}
+		})
+	}
+	busy.Wait()
+	for i := range pools {
+		post(`"state":`, "{}", "/v1/pools/p%d/tickets?user=q%[1]d", i)
+	}
+	nodes[0].Kill()
+	close(killed)
+	done.Wait()
+	for i := range pools {
+		untilAnswered(ctx, t, nodes[2], "GET", "/v1/events?types=queue.ticket",
+			fmt.Sprintf(`"pool":"p%d","state":"matched"`, i))
+	}
+	for u := range users {
+		untilAnswered(ctx, t, nodes[2], "GET", fmt.Sprintf("/v1/users/u%d/seats", u),
+			fmt.Sprintf(`^{"seats":\[{"room":"game:%d","group":"game"}\]}$`, last[u]))
+	}
+	for i := range lobbies {
+		n := 1
+		for _, at := range last {
+			if at == i {
+				n++
+			}
+		}
+		untilAnswered(ctx, t, nodes[2], "GET", fmt.Sprint("/v1/rooms/game:", i), fmt.Sprintf(`"members":%d,`, n))
+	}
+}
