@@ -190,11 +190,11 @@ func TestSeatsAndTicketsOutliveANode(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	const lobbies, users, pools = 8, 12, 8 // so that some of each are led by the node that dies
-	cfg := node.Config{APIKey: []string{backendKey}, RoomEvents: []string{"game"}, RoomDefaults: []string{
-		`game:lobby={"group":"game","capacity":20,"grace_ms":900000,"empty_ms":900000}`,
+	cfg := node.Config{APIKey: []string{backendKey}, RoomEvents: []string{"duel"}, RoomDefaults: []string{
+		`game:lobby={"group":"game","capacity":20,"grace_ms":900000,"empty_ms":900000}`, "duel:lobby.group=game",
 	}}
 	for i := range pools { // a ticket is enough after 4 s
-		for rule := range strings.FieldsSeq("kind=game min=2..1 widen_ms=4000") {
+		for rule := range strings.FieldsSeq("kind=duel min=2..1 widen_ms=4000") {
 			cfg.Pools = append(cfg.Pools, fmt.Sprintf("p%d:%s", i, rule))
 		}
 	}

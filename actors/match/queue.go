@@ -87,7 +87,7 @@ func (q *Queue) Deadline() (time.Time, bool) {
 	if len(q.tickets) == 0 {
 		return q.Stay.Deadline()
 	}
-	return time.UnixMilli(q.next), true
+	return time.UnixMilli(max(q.next, 1)), true // the first look is at once
 }
 
 // Idle implements chat.Actor.

@@ -186,7 +186,7 @@ func (w *world) tick(d time.Duration) {
 		due := a.alarm != 0 && a.alarm <= w.now.UnixMilli()
 		if a.core != nil && !a.core.Idle(w.now) {
 			at, _ := a.core.Deadline()
-			due = due || !at.After(w.now)
+			due = due || at.UnixNano() != 0 && !at.After(w.now) // to a shard 0 is never
 		}
 		if due {
 			w.step(a.name, &call{in: chat.Input{Due: true}})
