@@ -18,6 +18,8 @@ FUZZ   ?= 30s
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
 # What the browser client is built, checked and tested with.
 MODULES := clients/js/node_modules/.package-lock.json
+# Pusher's own packages, which are run against a cluster.
+PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
 .PHONY: demo build install dist test race sim kill chaos fuzz bench peer realtime soak lint proto docs defects packages ci clean
 
@@ -46,7 +48,7 @@ dist: build
 	  (cd docs/deploy && $(GO) run ./dist ../../bin/dist/$$arch/tree $$arch ../../bin/dist) && rm -r bin/dist/$$arch || exit 1; done
 
 ## test: everything a change must pass
-test: packages build lint $(MODULES)
+test: packages build lint $(MODULES) $(PUSHER)
 	$(GO) test -timeout 25m ./...
 	$(RACE) -timeout 25m ./actors/... ./edge/... ./clients/...
 	$(RACE) -short -timeout 25m ./cluster/... ./persistence/...
@@ -55,6 +57,9 @@ test: packages build lint $(MODULES)
 
 $(MODULES): clients/js/package-lock.json
 	cd clients/js && npm ci
+
+$(PUSHER): node/testdata/pusher/package-lock.json
+	cd node/testdata/pusher && npm ci
 
 packages:
 	@sh .ci/packages.sh

@@ -84,6 +84,10 @@ var rules = map[string]rule{
 		},
 	},
 	"edge/webpush/pushtest": {},
+	"edge/pusher": {
+		module:     []string{"actors/link", "clients/wire", "edge"},
+		thirdParty: []string{"github.com/prometheus/client_golang", "golang.org/x/sync", "golang.org/x/time/rate"},
+	},
 	"edge/request": {
 		module:     []string{"actors/directory/query", "actors/link", "actors/presence", "clients/wire", "edge/publish"},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},

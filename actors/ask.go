@@ -83,6 +83,11 @@ func (s *shardActor) ask(e presence.Edge, a *link.Ask, now time.Time) {
 	case *link.Ask_Find:
 		s.askFind(e, a, now)
 		return
+	case *link.Ask_Channels:
+		s.askChannels(answer, a.GetApp(), w.Channels)
+	case *link.Ask_Trigger:
+		s.trigger(e, answer, a.GetApp(), w.Trigger, now)
+		return
 	case *link.Ask_Letters:
 		s.askDeadLetters(e, a.GetCall(), w.Letters)
 		return

@@ -49,12 +49,15 @@ func (s *shardActor) roomFor(k presence.Key, now time.Time) *activation {
 	}
 	cfg := s.roomConfig(k)
 	cfg.Counts = cfg.Grows && s.lastingRoom(k).IsLobby()
-	return s.start(k, &roomState{Room: room.New(cfg, s.floor, settle)})
+	return s.start(k, &roomState{Room: room.New(cfg, s.floor, settle), channel: newChannel(k.User)})
 }
 
 // roomConfig lets rooms that last have any size.
 func (s *shardActor) roomConfig(k presence.Key) room.Config {
 	cfg := s.node.cfg.Room
+	if link.IsChannel(k.User) {
+		return channelConfig(cfg)
+	}
 	cfg.Grows = wire.ValidRoom(k.User)
 	return cfg
 }

@@ -30,6 +30,7 @@
 //	follows.go, roomevents.go             who is told what such a room says
 //	listing.go, finding.go                the list of lobbies; which one a code, a friend or a quick-join means
 //	push.go, webpush.go                   what pushers are shown of their users; push tokens; the VAPID key
+//	channels.go, channelrows.go           rooms that are channels of Pusher's protocol: their events and rows
 //	outbox.go, graph.go                   bodies of messages; contacts that the application keeps
 //	clock.go, deadlines.go                the shard's time
 //

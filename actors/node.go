@@ -38,6 +38,8 @@ type Config struct {
 	// Launch asks for a game server for a lobby, which is told the answer by lobby.server. It must not block, and is
 	// called again while there is none. nil: nobody can be asked.
 	Launch func(app string, lobby *wire.RoomState)
+	// Channels lets edges have those of Pusher's protocol; nil: there are none.
+	Channels *Channels
 	// Push has those who are away be told of messages, by events.
 	Push bool
 	// Upgraded says that no node is of a build without push. Default: none is.

@@ -133,6 +133,7 @@ func (s *shardActor) restart(out *outlet, version uint64) {
 	s.core = presence.NewShard(n.cfg.Presence, n.names,
 		presence.Open{At: s.now(), Term: out.term, Barrier: edges, Unmet: !all, Draining: n.drains(), Online: online, Version: version})
 	s.settling = s.core.Settling()
+	s.restoreChannels(s.now())
 	n.terms[s.shard].Store(out.term)
 	for _, e := range n.linked() {
 		s.edges[e] = true

@@ -13,6 +13,8 @@ import (
 // those of users.
 type roomState struct {
 	*room.Room
+	channel *channel // nil: it is none
+
 	seen   uint32 // inputs handled; of the actor's turn
 	routed uint32 // inputs sent; of the shard actor's turn
 }
@@ -39,6 +41,9 @@ func (a *activation) stepRoom(ctx actor.Context, now time.Time, in room.Input, u
 	if !ticked {
 		r.seen++
 	}
+	if r.channel != nil {
+		a.out.actor.keepChannel(a, now)
+	}
 	result := &stepResult{of: a, seen: r.seen, idle: r.Empty(), version: r.Version()}
 	a.setDeadline()
 	ctx.Send(a.out.pid, result)
@@ -51,12 +56,16 @@ func (a *activation) stepRoom(ctx actor.Context, now time.Time, in room.Input, u
 		}
 	}
 	if c := up.GetRoom(); c.GetCall() != 0 && out.Reply != nil {
-		a.out.send(sender(up), roomReply(c, out.Reply))
+		reply := roomReply(c, out.Reply)
+		if r.channel != nil && c.GetEnter() != nil && out.Reply.Code == room.OK {
+			reply.GetRoom().Last = a.out.actor.lastEvent(a, now)
+		}
+		a.out.send(sender(up), reply)
 	}
 }
 
 func (r *roomState) stepped(a *activation, m *stepResult, _ time.Time) {
-	if s := a.out.actor; m.idle && m.seen == r.routed {
+	if s := a.out.actor; m.idle && m.seen == r.routed && r.channel.due().IsZero() {
 		s.floor = max(s.floor, m.version)
 		s.passivate(a)
 	}

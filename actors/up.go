@@ -125,7 +125,8 @@ const maxID = 128 // bytes of an app, user or room id
 
 // holds reports whether the shard holds an actor.
 func (s *shardActor) holds(k presence.Key, kind string) bool {
-	return k.App != "" && k.User != "" && len(k.App) <= maxID && len(k.User) <= maxID &&
+	fits := len(k.User) <= maxID || kind == link.KindRoom && link.IsChannel(k.User)
+	return k.App != "" && k.User != "" && len(k.App) <= maxID && fits &&
 		link.ShardOf(k.App, kind, k.User) == s.shard
 }
 
@@ -162,6 +163,10 @@ func (s *shardActor) toRoom(m *link.Up, c *link.RoomCommand, now time.Time) {
 	if in == nil || !s.holds(k, link.KindRoom) {
 		s.node.stats.Malformed.Add(1)
 		refuse(link.Code_BAD_REQUEST, "no such command or room in this shard")
+		return
+	}
+	if link.IsChannel(k.User) && s.node.cfg.Channels == nil {
+		refuse(link.Code_BAD_REQUEST, noChannels)
 		return
 	}
 	if again, ok := in.(room.Enter); ok && c.GetCall() == 0 {

@@ -27,9 +27,11 @@ const (
 // Handler accepts WebSockets at wire.Path. It answers 503 with Retry-After when the edge is
 // full, draining or asked for too much, 403 for a foreign origin and 400 for an unknown
 // subprotocol; bodies are wire.Error.
-func (e *Edge) Handler() http.Handler { return http.HandlerFunc(e.accept) }
+func (e *Edge) Handler() http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { e.accept(w, r, nil) })
+}
 
-func (e *Edge) accept(w http.ResponseWriter, r *http.Request) {
+func (e *Edge) accept(w http.ResponseWriter, r *http.Request, speaker Speaker) {
 	if !e.originAllowed(r) {
 		e.logForeign(r)
 		e.reject(w, http.StatusForbidden, wire.CodePermissionDenied.Error(fmt.Sprintf(
@@ -52,7 +54,7 @@ func (e *Edge) accept(w http.ResponseWriter, r *http.Request) {
 		e.reject(w, http.StatusServiceUnavailable, wire.CodeBusy.Error("this node has as many connections as it may", 5*time.Second))
 		return
 	}
-	s := &socket{edge: e, born: e.clock(), from: r.RemoteAddr}
+	s := &socket{edge: e, born: e.clock(), from: r.RemoteAddr, speaker: speaker}
 	s.refs.Store(1)
 	s.set(isBareGo, bareGo(r))
 	h := &hijacked{ResponseWriter: w, s: s}
@@ -90,6 +92,9 @@ func (e *Edge) accept(w http.ResponseWriter, r *http.Request) {
 // begin starts to listen to the socket. Nothing of the HTTP server is held after it.
 func (s *socket) begin() {
 	e := s.edge
+	if s.speaker != nil {
+		s.speaker.Begin((*Conn)(s))
+	}
 	e.wheel.arm(s, s.born+e.cfg.ConnectTimeout.Milliseconds())
 	if s.polled {
 		if ok, err := e.poller.Add(&s.nc, s); ok && err == nil {

@@ -120,6 +120,7 @@ func (h *hub) announce(n uint32, one presence.Key) bool {
 	a.watched()
 	if one.User == "" {
 		a.rooms()
+		a.channels()
 		a.follows()
 	}
 	a.next.Done = true

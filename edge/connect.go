@@ -53,11 +53,15 @@ func (s *socket) open(c *wire.Command, bad *wire.FieldError) {
 		s.close(closeEarly)
 		return
 	}
-	claims, ok := s.verify(c.Id, connect.Token)
-	if !ok {
-		return
+	if claims, ok := s.verify(c.Id, connect.Token); ok {
+		s.connect(c, &claims)
 	}
-	if bad := s.edge.checkConnect(c, &claims); bad != nil {
+}
+
+// connect begins the session of a socket whose user is known.
+func (s *socket) connect(c *wire.Command, claims *auth.Claims) {
+	connect := c.GetConnect()
+	if bad := s.edge.checkConnect(c, claims); bad != nil {
 		s.refuse(c.Id, bad.Code, bad.Message, bad.Retry)
 		switch {
 		case bad.Retry != 0:
@@ -74,7 +78,7 @@ func (s *socket) open(c *wire.Command, bad *wire.FieldError) {
 		s.close(ending{code: wire.CloseRateLimited, retry: wait})
 		return
 	}
-	s.identify(connect, &claims)
+	s.identify(connect, claims)
 	s.out.pause()
 	s.refs.Add(1)
 	s.user = s.edge.users.join(presence.Key{App: claims.App, User: claims.User}, s)
@@ -83,7 +87,7 @@ func (s *socket) open(c *wire.Command, bad *wire.FieldError) {
 		s.unref()
 		return
 	}
-	s.home().tell(&connectRequest{s: s, id: c.Id, connect: connect, exp: expiry(&claims)})
+	s.home().tell(&connectRequest{s: s, id: c.Id, connect: connect, exp: expiry(claims)})
 }
 
 // verify checks a token and answers for a bad one.
@@ -342,7 +346,7 @@ func (h *hub) refuseOpen(o *opener, code wire.Code, message string, end ending) 
 		retry = 0
 	}
 	r := &wire.Reply{Id: o.id, Body: &wire.Reply_Error{Error: code.Error(message, retry)}}
-	s.out.release(h.edge.clock(), replyFrame(r))
+	s.out.release(h.edge.clock(), s.readable(replyFrame(r)))
 	h.edge.count.refused.Add(1)
 	s.close(end)
 }

@@ -219,10 +219,7 @@ func (e *Edge) watchRoutes(now int64) (lost [shards]int64, any bool) {
 // cutOff closes in each second a part of the sockets whose own shard has been lost for too long.
 func (e *Edge) cutOff(lost *[shards]int64) {
 	e.sockets.each(func(s *socket) {
-		if s.phase() != live {
-			return
-		}
-		if over := lost[s.user.shard]; over > 0 && over > int64(s.conn/maxSockets*0x9e3779b97f4a7c15>>40)%cutOffSpread {
+		if over := s.lostFor(lost); over > 0 && over > int64(s.conn/maxSockets*0x9e3779b97f4a7c15>>40)%cutOffSpread {
 			s.close(closeCutOff)
 		}
 	})

@@ -68,7 +68,7 @@ func (e *Edge) Drain(ctx context.Context) error {
 
 // sendAway asks a client to open a new socket before this one closes.
 func (s *socket) sendAway() {
-	if s.phase() != live {
+	if s.phase() != live || s.speaker != nil {
 		s.close(closeDrained)
 		return
 	}

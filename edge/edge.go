@@ -125,6 +125,7 @@ type Edge struct {
 
 	system     *actor.ActorSystem
 	hubs       []*hub
+	dialect    Dialect // nil: there is none
 	poller     *netpoll.Poller
 	readerPool readerPool
 	sockets    table

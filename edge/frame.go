@@ -30,6 +30,18 @@ func appendHeader(b []byte, op byte, n int) []byte {
 	return binary.BigEndian.AppendUint64(append(b, op, 127), uint64(n))
 }
 
+// firstFrame is the first of some whole frames of a server, and its payload.
+func firstFrame(frames []byte) (frame, payload []byte) {
+	head, n := 2, int(frames[1])
+	switch n {
+	case 126:
+		head, n = 4, int(binary.BigEndian.Uint16(frames[2:]))
+	case 127:
+		head, n = 10, int(binary.BigEndian.Uint64(frames[2:]))
+	}
+	return frames[:head+n], frames[head : head+n]
+}
+
 // sealFrame puts the header before a text that was built behind maxHeader spare
 // bytes, and returns the frame within b.
 func sealFrame(b []byte) []byte {

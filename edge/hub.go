@@ -232,6 +232,8 @@ func (h *hub) take(m any) {
 // takeRelayed takes what hubs ask each other for a session.
 func (h *hub) takeRelayed(m any) {
 	switch m := m.(type) {
+	case *turnWanted:
+		m.do(Turn{h, m.shard})
 	case *relayed:
 		h.up(m.shard, m.up)
 	case *typingAsked:
@@ -285,8 +287,11 @@ func (h *hub) takeRelayed(m any) {
 // is none any more, or not yet.
 func (h *hub) down(m *link.Down) {
 	sh := h.shards[m.Shard]
-	if m.Term != sh.term || !sh.open {
+	if (m.Term != sh.term || !sh.open) && m.GetChannelEvent() == nil { // an event is no state: no later one mends it
 		h.edge.count.stale.Add(1)
+		return
+	}
+	if h.toDialect(m) {
 		return
 	}
 	switch b := m.Body.(type) {

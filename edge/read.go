@@ -7,7 +7,6 @@ import (
 	"io"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/coder/websocket"
 
@@ -108,6 +107,9 @@ var (
 func (s *socket) readFrame() bool {
 	if s.phase() >= closing {
 		return s.awaitClose()
+	}
+	if s.tookPong() {
+		return true
 	}
 	typ, r, err := s.ws.Reader(context.Background())
 	if err != nil {
@@ -221,11 +223,17 @@ func (s *socket) handle(typ websocket.MessageType, b []byte) {
 		s.close(closeDecode)
 		return
 	}
+	if s.speaker != nil {
+		if s.behaves() {
+			s.speaker.Read(b)
+		}
+		return
+	}
 	if wire.IsPing(b) {
 		if s.phase() == fresh {
 			s.close(closeEarly)
-		} else if _, ok := s.limit.hard.take(time.Since(s.edge.start), abuse*s.edge.cfg.ConnRate, abuse*float64(s.edge.cfg.ConnBurst)); !ok {
-			s.close(closeRate)
+		} else {
+			s.behaves()
 		}
 		return
 	}

@@ -1,7 +1,6 @@
 package edge
 
 import (
-	"encoding/binary"
 	"net/http"
 	"strings"
 
@@ -29,21 +28,18 @@ func fromFirstGo(c *wire.Connect) bool {
 
 // readable is frames as the client can read them.
 func (s *socket) readable(frames []byte) []byte {
+	if s.speaker != nil {
+		return s.translated(frames)
+	}
 	if !s.has(isShallow) {
 		return frames
 	}
 	out, deep := make([]byte, 0, len(frames)), false
 	for rest := frames; len(rest) > 0; {
-		head, n := 2, int(rest[1])
-		switch n {
-		case 126:
-			head, n = 4, int(binary.BigEndian.Uint16(rest[2:]))
-		case 127:
-			head, n = 10, int(binary.BigEndian.Uint64(rest[2:]))
-		}
-		frame, r := rest[:head+n], new(wire.Reply)
-		rest = rest[head+n:]
-		if frame[0] != opText || wire.Nested(frame[head:]) < shallowest || wire.Decode(frame[head:], r) != nil {
+		frame, text := firstFrame(rest)
+		rest = rest[len(frame):]
+		r := new(wire.Reply)
+		if frame[0] != opText || wire.Nested(text) < shallowest || wire.Decode(text, r) != nil {
 			out = append(out, frame...)
 			continue
 		}

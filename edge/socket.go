@@ -48,6 +48,8 @@ type socket struct {
 	br   *bufio.Reader
 	out  sequencer
 
+	speaker Speaker // nil: it speaks Muster's protocol
+
 	from   string // address of the client
 	conn   uint64
 	idx    uint32
@@ -180,10 +182,15 @@ func (s *socket) refuseAs(id uint64, e *wire.Error) {
 	s.send(&wire.Reply{Id: id, Body: &wire.Reply_Error{Error: e}})
 }
 
-// deliver writes a frame and minds a queue that has reached its bound.
+// deliver writes a frame as the client can read it.
 func (s *socket) deliver(frame []byte, shared bool) verdict {
+	return s.write(s.readable(frame), shared)
+}
+
+// write writes a frame and minds a queue that has reached its bound.
+func (s *socket) write(frame []byte, shared bool) verdict {
 	now := s.edge.clock()
-	v := s.out.write(s.readable(frame), shared, now)
+	v := s.out.write(frame, shared, now)
 	if v == full {
 		s.edge.wheel.arm(s, now+slowAfter)
 		if s.out.over() {
@@ -240,7 +247,11 @@ func (s *socket) closeWith(why ending, reason string) {
 	push := &wire.Reply{Body: &wire.Reply_Push{Push: &wire.Push{Disconnect: &wire.DisconnectPush{
 		Code: uint32(why.code), Reason: reason, Reconnect: why.code.Reconnect(), RetryAfterMs: uint64(why.retry.Milliseconds()),
 	}}}}
-	s.out.finish(now, replyFrame(push), closeFrame(why.code))
+	last, end := replyFrame(push), closeFrame(why.code)
+	if s.speaker != nil {
+		last, end = s.farewell(why.code)
+	}
+	s.out.finish(now, last, end)
 	s.edge.count.closes.add(why.code)
 	s.ended(from, why.cause)
 	s.edge.wheel.arm(s, now+closeAfter)
@@ -274,6 +285,9 @@ func (s *socket) lost(err error) {
 // ended tells the home hub that the session has lost its socket. from is the phase it
 // was in: before opening there was no session.
 func (s *socket) ended(from phase, cause link.Cause) {
+	if s.speaker != nil {
+		s.speaker.End(cause)
+	}
 	if from != fresh {
 		s.home().tell(&parted{s, cause})
 	}

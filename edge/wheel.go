@@ -97,6 +97,9 @@ func (s *socket) fire(now int64) int64 {
 		}
 		return s.deadline.Load()
 	case fresh:
+		if s.speaker != nil { // it needs no session
+			break
+		}
 		by := s.born + cfg.ConnectTimeout.Milliseconds()
 		if now >= by {
 			s.close(closeNoConnect)
@@ -153,7 +156,7 @@ func (s *socket) heartbeat(now int64) (next int64, alive bool) {
 		return s.nextPing, true
 	}
 	s.pinged, s.nextPing = now, now
-	s.out.write(pingFrame, true, now)
+	s.out.write(s.ping(), true, now)
 	s.edge.count.pings.Add(1)
 	return now + cfg.PongTimeout.Milliseconds(), true
 }

@@ -79,6 +79,14 @@ type Config struct {
 	WebPushCA      string        `name:"webpush-ca" default:"" help:"PEM file with the certificates that are trusted for webpush-hosts, in place of the system's"`
 	WebPushTTL     time.Duration `name:"webpush-ttl" default:"24h" min:"0s" max:"672h" help:"how long a push waits for a browser, up to 672h; 0s: now or never"`
 
+	Pusher              bool     `name:"pusher" default:"false" help:"speak Pusher Channels too, its sockets and its HTTP API, on the address of listen; for all nodes or none"`
+	PusherAppID         string   `name:"pusher-app-id" default:"1" help:"app id of Pusher's protocol, digits"`
+	PusherKey           string   `name:"pusher-key" default:"" help:"app key of Pusher's protocol, which clients know (with --dev, unless it is set: dev)"`
+	PusherSecret        string   `name:"pusher-secret" default:"" secret:"true" help:"app secret of Pusher's protocol, 16 characters or more (with --dev, unless it is set: dev)"`
+	PusherClientEvents  bool     `name:"pusher-client-events" default:"false" help:"subscribers of private and presence channels may send client- events, as with --dev"`
+	PusherWebhook       string   `name:"pusher-webhook" default:"" help:"URL that is sent Pusher's webhooks"`
+	PusherWebhookEvents []string `name:"pusher-webhook-events" default:"channel_occupied,channel_vacated,member_added,member_removed,cache_miss" help:"what pusher-webhook is sent; there is client_event, too"`
+
 	DrainWindow time.Duration `name:"drain-window" default:"20s" min:"0s" max:"10m" help:"time over which clients are sent away on SIGTERM, 5s to 10m"`
 
 	Ping      time.Duration `name:"ping" default:"20s" min:"100ms" max:"4m" help:"longest time between pings; each is up to 20 % earlier"`

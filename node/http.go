@@ -65,6 +65,9 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	if n.cfg.WebPushSubject != "" {
 		front.Handle("GET /muster-sw.js", demo.Worker())
 	}
+	if n.pusher != nil {
+		n.pusher.Handle(front)
+	}
 	api.Health(front, n.notReady)
 	n.calls.PublishKeys(front)
 	if n.cfg.Dev { // whoever asks gets a token

@@ -26,6 +26,7 @@ import (
 	"muster/edge/demo"
 	"muster/edge/hooks"
 	"muster/edge/listen"
+	"muster/edge/pusher"
 	"muster/edge/request"
 	"muster/edge/webpush"
 	"muster/node/durable"
@@ -58,11 +59,14 @@ type Node struct {
 	registry *prometheus.Registry
 	webhook  *hooks.Dispatcher // nil: none
 	webPush  *webpush.Sender   // nil: none
-	feeds    []*hooks.Feed     // of these two
+	feeds    []*hooks.Feed     // of these two, and of pusherWebhook
 	checker  *hooks.Checker
 	launcher *launcher       // nil: none
 	audience *hooks.Audience // nil: contacts are kept here
 	calls    *api.API
+
+	pusher        *pusher.Server  // nil: none
+	pusherWebhook *pusher.Webhook // nil: none
 
 	quotas      listen.Quotas
 	verifier    *auth.Verifier      // of clients' tokens
@@ -218,7 +222,7 @@ func (n *Node) startCore() error {
 		Logger: n.log,
 		Clock:  n.clock.Now,
 		Store:  n.durable, Behind: n.durable.Behind, EventsKept: n.cfg.EventsKeep, OnEvents: n.news,
-		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Upgraded: n.anyUser,
+		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Upgraded: n.anyUser, Channels: n.cfg.channels(),
 		Records: func() uint8 { return uint8(n.writes.Load()) },
 	}
 	if n.members != nil {
@@ -249,6 +253,7 @@ func (n *Node) startCore() error {
 	if err := n.startWebPush(core); err != nil {
 		return err
 	}
+	n.startPusherWebhook(core)
 	if err := core.Start(); err != nil {
 		return Fault(err)
 	}
@@ -309,6 +314,7 @@ func (n *Node) startEdge() (err error) {
 	if n.edge, err = edge.New(cfg); err != nil {
 		return Fault(err)
 	}
+	n.startPusher()
 	if n.core != nil {
 		n.pipe = link.NewPipe(n.cfg.NodeName, n.incarnation(), n.edge.Core(), n.core)
 		n.pipe.Dial()
@@ -409,6 +415,9 @@ func (n *Node) shut() {
 	}
 	if n.webPush != nil {
 		n.webPush.Close()
+	}
+	if n.pusherWebhook != nil {
+		n.pusherWebhook.Close()
 	}
 	n.flush()
 	if n.members != nil {

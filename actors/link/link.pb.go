@@ -604,6 +604,7 @@ type Down struct {
 	//	*Down_Said
 	//	*Down_Following
 	//	*Down_Admission
+	//	*Down_ChannelEvent
 	Body          isDown_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -843,6 +844,15 @@ func (x *Down) GetAdmission() *Admission {
 	return nil
 }
 
+func (x *Down) GetChannelEvent() *ChannelEvent {
+	if x != nil {
+		if x, ok := x.Body.(*Down_ChannelEvent); ok {
+			return x.ChannelEvent
+		}
+	}
+	return nil
+}
+
 type isDown_Body interface {
 	isDown_Body()
 }
@@ -919,6 +929,10 @@ type Down_Admission struct {
 	Admission *Admission `protobuf:"bytes,27,opt,name=admission,proto3,oneof"`
 }
 
+type Down_ChannelEvent struct {
+	ChannelEvent *ChannelEvent `protobuf:"bytes,90,opt,name=channel_event,json=channelEvent,proto3,oneof"`
+}
+
 func (*Down_Attached) isDown_Body() {}
 
 func (*Down_Acted) isDown_Body() {}
@@ -954,6 +968,8 @@ func (*Down_Said) isDown_Body() {}
 func (*Down_Following) isDown_Body() {}
 
 func (*Down_Admission) isDown_Body() {}
+
+func (*Down_ChannelEvent) isDown_Body() {}
 
 // Beat goes both ways on a link each second, outside any shard.
 type Beat struct {
@@ -6205,6 +6221,7 @@ type RoomReply struct {
 	Mode          string                 `protobuf:"bytes,12,opt,name=mode,proto3" json:"mode,omitempty"`                             // as of wire.RoomPush. After enter, occupants are then as RoomChange has them with all
 	More          bool                   `protobuf:"varint,13,opt,name=more,proto3" json:"more,omitempty"`                            // after list: there is another page
 	EnteredAt     int64                  `protobuf:"varint,14,opt,name=entered_at,json=enteredAt,proto3" json:"entered_at,omitempty"` // after enter: since when the user is an occupant, Unix ms
+	Last          *ChannelEvent          `protobuf:"bytes,90,opt,name=last,proto3" json:"last,omitempty"`                             // after enter, of a channel that keeps its last event
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6335,6 +6352,13 @@ func (x *RoomReply) GetEnteredAt() int64 {
 		return x.EnteredAt
 	}
 	return 0
+}
+
+func (x *RoomReply) GetLast() *ChannelEvent {
+	if x != nil {
+		return x.Last
+	}
+	return nil
 }
 
 type RoomChange struct {
@@ -7250,6 +7274,228 @@ func (x *Found) GetWaitMs() uint64 {
 	return 0
 }
 
+// ChannelEvent is an event of Pusher's protocol. It goes to the edges with subscribers of its channel.
+type ChannelEvent struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Data          string                 `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`     // JSON, as it came
+	Except        string                 `protobuf:"bytes,4,opt,name=except,proto3" json:"except,omitempty"` // the socket_id that is not given it
+	User          string                 `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`     // the member who has sent it
+	Id            uint64                 `protobuf:"varint,6,opt,name=id,proto3" json:"id,omitempty"`        // by which an edge knows one that comes again; 0: it does not come again
+	Until         int64                  `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`  // as a row: when it ends, Unix ms
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChannelEvent) Reset() {
+	*x = ChannelEvent{}
+	mi := &file_actors_link_link_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChannelEvent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChannelEvent) ProtoMessage() {}
+
+func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChannelEvent.ProtoReflect.Descriptor instead.
+func (*ChannelEvent) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *ChannelEvent) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *ChannelEvent) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ChannelEvent) GetData() string {
+	if x != nil {
+		return x.Data
+	}
+	return ""
+}
+
+func (x *ChannelEvent) GetExcept() string {
+	if x != nil {
+		return x.Except
+	}
+	return ""
+}
+
+func (x *ChannelEvent) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ChannelEvent) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ChannelEvent) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+// ChannelQuery asks how a channel stands, or all that are in use.
+type ChannelQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`        // none: all …
+	Prefix        string                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`    // … whose names begin so
+	Members       bool                   `protobuf:"varint,3,opt,name=members,proto3" json:"members,omitempty"` // with room: name them
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChannelQuery) Reset() {
+	*x = ChannelQuery{}
+	mi := &file_actors_link_link_proto_msgTypes[70]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChannelQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChannelQuery) ProtoMessage() {}
+
+func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[70]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChannelQuery.ProtoReflect.Descriptor instead.
+func (*ChannelQuery) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+}
+
+func (x *ChannelQuery) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *ChannelQuery) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *ChannelQuery) GetMembers() bool {
+	if x != nil {
+		return x.Members
+	}
+	return false
+}
+
+type Channel struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	Users         uint32                 `protobuf:"varint,2,opt,name=users,proto3" json:"users,omitempty"`
+	Subscriptions uint32                 `protobuf:"varint,3,opt,name=subscriptions,proto3" json:"subscriptions,omitempty"`
+	Members       []string               `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Channel) Reset() {
+	*x = Channel{}
+	mi := &file_actors_link_link_proto_msgTypes[71]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Channel) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Channel) ProtoMessage() {}
+
+func (x *Channel) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[71]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Channel.ProtoReflect.Descriptor instead.
+func (*Channel) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+}
+
+func (x *Channel) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Channel) GetUsers() uint32 {
+	if x != nil {
+		return x.Users
+	}
+	return 0
+}
+
+func (x *Channel) GetSubscriptions() uint32 {
+	if x != nil {
+		return x.Subscriptions
+	}
+	return 0
+}
+
+func (x *Channel) GetMembers() []string {
+	if x != nil {
+		return x.Members
+	}
+	return nil
+}
+
 // Ask is a read of the HTTP API.
 type Ask struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -7271,6 +7517,8 @@ type Ask struct {
 	//	*Ask_Consent
 	//	*Ask_Viewers
 	//	*Ask_Vapid
+	//	*Ask_Channels
+	//	*Ask_Trigger
 	//	*Ask_Erased
 	//	*Ask_Lobby
 	//	*Ask_Find
@@ -7282,7 +7530,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7294,7 +7542,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7307,7 +7555,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -7455,6 +7703,24 @@ func (x *Ask) GetVapid() *Vapid {
 	return nil
 }
 
+func (x *Ask) GetChannels() *ChannelQuery {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Channels); ok {
+			return x.Channels
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetTrigger() *ChannelEvent {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Trigger); ok {
+			return x.Trigger
+		}
+	}
+	return nil
+}
+
 func (x *Ask) GetErased() *Erased {
 	if x != nil {
 		if x, ok := x.What.(*Ask_Erased); ok {
@@ -7547,6 +7813,14 @@ type Ask_Vapid struct {
 	Vapid *Vapid `protobuf:"bytes,22,opt,name=vapid,proto3,oneof"`
 }
 
+type Ask_Channels struct {
+	Channels *ChannelQuery `protobuf:"bytes,90,opt,name=channels,proto3,oneof"`
+}
+
+type Ask_Trigger struct {
+	Trigger *ChannelEvent `protobuf:"bytes,91,opt,name=trigger,proto3,oneof"` // answered with its channel. It may be put twice; call 0: it is a client's
+}
+
 type Ask_Erased struct {
 	Erased *Erased `protobuf:"bytes,30,opt,name=erased,proto3,oneof"`
 }
@@ -7589,6 +7863,10 @@ func (*Ask_Viewers) isAsk_What() {}
 
 func (*Ask_Vapid) isAsk_What() {}
 
+func (*Ask_Channels) isAsk_What() {}
+
+func (*Ask_Trigger) isAsk_What() {}
+
 func (*Ask_Erased) isAsk_What() {}
 
 func (*Ask_Lobby) isAsk_What() {}
@@ -7608,7 +7886,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7620,7 +7898,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7633,7 +7911,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Erased) GetUser() string {
@@ -7660,7 +7938,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7672,7 +7950,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7685,7 +7963,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -7705,7 +7983,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7717,7 +7995,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7730,7 +8008,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -7759,7 +8037,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7771,7 +8049,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7784,7 +8062,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -7820,7 +8098,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7832,7 +8110,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7845,7 +8123,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Consent) GetBy() string {
@@ -7881,7 +8159,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7893,7 +8171,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7906,7 +8184,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Party) GetRoom() string {
@@ -7940,7 +8218,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7952,7 +8230,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7965,7 +8243,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Companion) GetUser() string {
@@ -7993,7 +8271,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8005,7 +8283,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8018,7 +8296,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Naming) GetUser() string {
@@ -8047,7 +8325,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8059,7 +8337,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8072,7 +8350,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -8107,7 +8385,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8119,7 +8397,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8132,7 +8410,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -8167,7 +8445,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8179,7 +8457,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8192,7 +8470,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -8227,7 +8505,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8239,7 +8517,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8252,7 +8530,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -8287,7 +8565,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8299,7 +8577,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8312,7 +8590,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -8389,7 +8667,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8401,7 +8679,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8414,7 +8692,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -8448,7 +8726,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8460,7 +8738,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8473,7 +8751,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Explain) GetUser() string {
@@ -8512,13 +8790,14 @@ type Answer struct {
 	Vapid         *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
 	Found         *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
 	Party         []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
+	Channels      []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8530,7 +8809,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8543,7 +8822,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -8686,6 +8965,13 @@ func (x *Answer) GetParty() []*Companion {
 	return nil
 }
 
+func (x *Answer) GetChannels() []*Channel {
+	if x != nil {
+		return x.Channels
+	}
+	return nil
+}
+
 var File_actors_link_link_proto protoreflect.FileDescriptor
 
 const file_actors_link_link_proto_rawDesc = "" +
@@ -8716,7 +9002,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06listed\x18( \x01(\v2\x13.muster.link.ListedH\x00R\x06listed\x12:\n" +
 	"\vlist_wanted\x18) \x01(\v2\x17.muster.link.ListWantedH\x00R\n" +
 	"listWantedB\x06\n" +
-	"\x04body\"\xfa\a\n" +
+	"\x04body\"\xbc\b\n" +
 	"\x04Down\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x10\n" +
@@ -8742,7 +9028,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aresight\x18\x18 \x01(\v2\x14.muster.link.ResightH\x00R\aresight\x12+\n" +
 	"\x04said\x18\x19 \x01(\v2\x15.muster.link.RoomSaidH\x00R\x04said\x126\n" +
 	"\tfollowing\x18\x1a \x01(\v2\x16.muster.link.FollowingH\x00R\tfollowing\x126\n" +
-	"\tadmission\x18\x1b \x01(\v2\x16.muster.link.AdmissionH\x00R\tadmissionB\x06\n" +
+	"\tadmission\x18\x1b \x01(\v2\x16.muster.link.AdmissionH\x00R\tadmission\x12@\n" +
+	"\rchannel_event\x18Z \x01(\v2\x19.muster.link.ChannelEventH\x00R\fchannelEventB\x06\n" +
 	"\x04body\"\xf6\x01\n" +
 	"\x04Beat\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x12\n" +
@@ -9203,7 +9490,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06reason\x18\b \x01(\rR\x06reason\x12\x14\n" +
 	"\x05sight\x18\t \x01(\x04R\x05sight\x12\x12\n" +
 	"\x04same\x18\n" +
-	" \x01(\bR\x04same\"\xf9\x02\n" +
+	" \x01(\bR\x04same\"\xa8\x03\n" +
 	"\tRoomReply\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x12\n" +
 	"\x04conn\x18\x02 \x01(\x04R\x04conn\x12\x10\n" +
@@ -9220,7 +9507,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04mode\x18\f \x01(\tR\x04mode\x12\x12\n" +
 	"\x04more\x18\r \x01(\bR\x04more\x12\x1d\n" +
 	"\n" +
-	"entered_at\x18\x0e \x01(\x03R\tenteredAt\"\x91\x02\n" +
+	"entered_at\x18\x0e \x01(\x03R\tenteredAt\x12-\n" +
+	"\x04last\x18Z \x01(\v2\x19.muster.link.ChannelEventR\x04last\"\x91\x02\n" +
 	"\n" +
 	"RoomChange\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
@@ -9291,7 +9579,24 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05Found\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
 	"\x04page\x18\x02 \x01(\fR\x04page\x12\x17\n" +
-	"\await_ms\x18\x03 \x01(\x04R\x06waitMs\"\x9c\x06\n" +
+	"\await_ms\x18\x03 \x01(\x04R\x06waitMs\"\x9c\x01\n" +
+	"\fChannelEvent\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
+	"\x04data\x18\x03 \x01(\tR\x04data\x12\x16\n" +
+	"\x06except\x18\x04 \x01(\tR\x06except\x12\x12\n" +
+	"\x04user\x18\x05 \x01(\tR\x04user\x12\x0e\n" +
+	"\x02id\x18\x06 \x01(\x04R\x02id\x12\x14\n" +
+	"\x05until\x18\a \x01(\x03R\x05until\"T\n" +
+	"\fChannelQuery\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x18\n" +
+	"\amembers\x18\x03 \x01(\bR\amembers\"s\n" +
+	"\aChannel\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
+	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\x8c\a\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -9309,7 +9614,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06naming\x120\n" +
 	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsent\x12\x1a\n" +
 	"\aviewers\x18\x15 \x01(\tH\x00R\aviewers\x12*\n" +
-	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x12-\n" +
+	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x127\n" +
+	"\bchannels\x18Z \x01(\v2\x19.muster.link.ChannelQueryH\x00R\bchannels\x125\n" +
+	"\atrigger\x18[ \x01(\v2\x19.muster.link.ChannelEventH\x00R\atrigger\x12-\n" +
 	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12\x16\n" +
 	"\x05lobby\x18\x1f \x01(\tH\x00R\x05lobby\x12'\n" +
 	"\x04find\x18( \x01(\v2\x11.muster.link.FindH\x00R\x04find\x12*\n" +
@@ -9378,7 +9685,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xe5\x05\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x97\x06\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -9402,7 +9709,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
 	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12(\n" +
 	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x12,\n" +
-	"\x05party\x18< \x03(\v2\x16.muster.link.CompanionR\x05party\x1a9\n" +
+	"\x05party\x18< \x03(\v2\x16.muster.link.CompanionR\x05party\x120\n" +
+	"\bchannels\x18Z \x03(\v2\x14.muster.link.ChannelR\bchannels\x1a9\n" +
 	"\vCountsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*\xf7\x02\n" +
@@ -9466,7 +9774,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 87)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 90)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),               // 0: muster.link.Code
 	(Cause)(0),              // 1: muster.link.Cause
@@ -9539,24 +9847,27 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Find)(nil),            // 68: muster.link.Find
 	(*Quick)(nil),           // 69: muster.link.Quick
 	(*Found)(nil),           // 70: muster.link.Found
-	(*Ask)(nil),             // 71: muster.link.Ask
-	(*Erased)(nil),          // 72: muster.link.Erased
-	(*Vapid)(nil),           // 73: muster.link.Vapid
-	(*VapidKey)(nil),        // 74: muster.link.VapidKey
-	(*Viewers)(nil),         // 75: muster.link.Viewers
-	(*Consent)(nil),         // 76: muster.link.Consent
-	(*Party)(nil),           // 77: muster.link.Party
-	(*Companion)(nil),       // 78: muster.link.Companion
-	(*Naming)(nil),          // 79: muster.link.Naming
-	(*Sights)(nil),          // 80: muster.link.Sights
-	(*ContactsPage)(nil),    // 81: muster.link.ContactsPage
-	(*EventsPage)(nil),      // 82: muster.link.EventsPage
-	(*LettersPage)(nil),     // 83: muster.link.LettersPage
-	(*Event)(nil),           // 84: muster.link.Event
-	(*OnlinePage)(nil),      // 85: muster.link.OnlinePage
-	(*Explain)(nil),         // 86: muster.link.Explain
-	(*Answer)(nil),          // 87: muster.link.Answer
-	nil,                     // 88: muster.link.Answer.CountsEntry
+	(*ChannelEvent)(nil),    // 71: muster.link.ChannelEvent
+	(*ChannelQuery)(nil),    // 72: muster.link.ChannelQuery
+	(*Channel)(nil),         // 73: muster.link.Channel
+	(*Ask)(nil),             // 74: muster.link.Ask
+	(*Erased)(nil),          // 75: muster.link.Erased
+	(*Vapid)(nil),           // 76: muster.link.Vapid
+	(*VapidKey)(nil),        // 77: muster.link.VapidKey
+	(*Viewers)(nil),         // 78: muster.link.Viewers
+	(*Consent)(nil),         // 79: muster.link.Consent
+	(*Party)(nil),           // 80: muster.link.Party
+	(*Companion)(nil),       // 81: muster.link.Companion
+	(*Naming)(nil),          // 82: muster.link.Naming
+	(*Sights)(nil),          // 83: muster.link.Sights
+	(*ContactsPage)(nil),    // 84: muster.link.ContactsPage
+	(*EventsPage)(nil),      // 85: muster.link.EventsPage
+	(*LettersPage)(nil),     // 86: muster.link.LettersPage
+	(*Event)(nil),           // 87: muster.link.Event
+	(*OnlinePage)(nil),      // 88: muster.link.OnlinePage
+	(*Explain)(nil),         // 89: muster.link.Explain
+	(*Answer)(nil),          // 90: muster.link.Answer
+	nil,                     // 91: muster.link.Answer.CountsEntry
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	5,   // 0: muster.link.Up.attach:type_name -> muster.link.Attach
@@ -9568,7 +9879,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	39,  // 6: muster.link.Up.query:type_name -> muster.link.Query
 	51,  // 7: muster.link.Up.announce:type_name -> muster.link.Announce
 	55,  // 8: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	71,  // 9: muster.link.Up.ask:type_name -> muster.link.Ask
+	74,  // 9: muster.link.Up.ask:type_name -> muster.link.Ask
 	21,  // 10: muster.link.Up.ack:type_name -> muster.link.OutboxAck
 	25,  // 11: muster.link.Up.transfer:type_name -> muster.link.Transfer
 	26,  // 12: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
@@ -9587,102 +9898,107 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	54,  // 25: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	59,  // 26: muster.link.Down.room:type_name -> muster.link.RoomReply
 	60,  // 27: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	87,  // 28: muster.link.Down.answer:type_name -> muster.link.Answer
+	90,  // 28: muster.link.Down.answer:type_name -> muster.link.Answer
 	22,  // 29: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	16,  // 30: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	47,  // 31: muster.link.Down.resight:type_name -> muster.link.Resight
 	61,  // 32: muster.link.Down.said:type_name -> muster.link.RoomSaid
 	63,  // 33: muster.link.Down.following:type_name -> muster.link.Following
 	64,  // 34: muster.link.Down.admission:type_name -> muster.link.Admission
-	31,  // 35: muster.link.Attach.claims:type_name -> muster.link.Claim
-	6,   // 36: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
-	0,   // 37: muster.link.Attached.code:type_name -> muster.link.Code
-	46,  // 38: muster.link.Attached.self:type_name -> muster.link.SelfView
-	22,  // 39: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
-	1,   // 40: muster.link.Detach.cause:type_name -> muster.link.Cause
-	10,  // 41: muster.link.Report.rows:type_name -> muster.link.Active
-	31,  // 42: muster.link.Act.claim:type_name -> muster.link.Claim
-	34,  // 43: muster.link.Act.audience:type_name -> muster.link.Audience
-	35,  // 44: muster.link.Act.relations:type_name -> muster.link.Relations
-	36,  // 45: muster.link.Act.kick:type_name -> muster.link.Kick
-	37,  // 46: muster.link.Act.revoke:type_name -> muster.link.Revoke
-	13,  // 47: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	17,  // 48: muster.link.Act.publish:type_name -> muster.link.Publish
-	19,  // 49: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	20,  // 50: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	14,  // 51: muster.link.Act.import:type_name -> muster.link.Import
-	75,  // 52: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	78,  // 53: muster.link.Act.party:type_name -> muster.link.Companion
-	0,   // 54: muster.link.Acted.code:type_name -> muster.link.Code
-	18,  // 55: muster.link.Acted.published:type_name -> muster.link.Published
-	15,  // 56: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	15,  // 57: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	15,  // 58: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	24,  // 59: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	23,  // 60: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	19,  // 61: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	17,  // 62: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 63: muster.link.TransferDone.code:type_name -> muster.link.Code
-	28,  // 64: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	30,  // 65: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	29,  // 66: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	5,   // 67: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 68: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	55,  // 69: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	32,  // 70: muster.link.Audience.rules:type_name -> muster.link.Rule
-	33,  // 71: muster.link.Audience.grants:type_name -> muster.link.Grant
-	40,  // 72: muster.link.View.devices:type_name -> muster.link.Device
-	41,  // 73: muster.link.Row.view:type_name -> muster.link.View
-	42,  // 74: muster.link.Views.rows:type_name -> muster.link.Row
-	41,  // 75: muster.link.Change.views:type_name -> muster.link.View
-	41,  // 76: muster.link.Remask.views:type_name -> muster.link.View
-	41,  // 77: muster.link.SelfView.view:type_name -> muster.link.View
-	31,  // 78: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	34,  // 79: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	5,   // 80: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	52,  // 81: muster.link.Announce.watched:type_name -> muster.link.Watched
-	53,  // 82: muster.link.Announce.seen:type_name -> muster.link.Seen
-	55,  // 83: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	62,  // 84: muster.link.Announce.follows:type_name -> muster.link.Follow
-	57,  // 85: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 86: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	58,  // 87: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	56,  // 88: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	58,  // 89: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 90: muster.link.RoomReply.code:type_name -> muster.link.Code
-	58,  // 91: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	58,  // 92: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	58,  // 93: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	58,  // 94: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	0,   // 95: muster.link.Following.code:type_name -> muster.link.Code
-	67,  // 96: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	69,  // 97: muster.link.Find.quick:type_name -> muster.link.Quick
-	85,  // 98: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	86,  // 99: muster.link.Ask.explain:type_name -> muster.link.Explain
-	81,  // 100: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	82,  // 101: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	83,  // 102: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	80,  // 103: muster.link.Ask.sights:type_name -> muster.link.Sights
-	79,  // 104: muster.link.Ask.naming:type_name -> muster.link.Naming
-	76,  // 105: muster.link.Ask.consent:type_name -> muster.link.Consent
-	73,  // 106: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	72,  // 107: muster.link.Ask.erased:type_name -> muster.link.Erased
-	68,  // 108: muster.link.Ask.find:type_name -> muster.link.Find
-	77,  // 109: muster.link.Ask.party:type_name -> muster.link.Party
-	0,   // 110: muster.link.Answer.code:type_name -> muster.link.Code
-	42,  // 111: muster.link.Answer.rows:type_name -> muster.link.Row
-	88,  // 112: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	15,  // 113: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	84,  // 114: muster.link.Answer.events:type_name -> muster.link.Event
-	75,  // 115: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	74,  // 116: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	70,  // 117: muster.link.Answer.found:type_name -> muster.link.Found
-	78,  // 118: muster.link.Answer.party:type_name -> muster.link.Companion
-	119, // [119:119] is the sub-list for method output_type
-	119, // [119:119] is the sub-list for method input_type
-	119, // [119:119] is the sub-list for extension type_name
-	119, // [119:119] is the sub-list for extension extendee
-	0,   // [0:119] is the sub-list for field type_name
+	71,  // 35: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
+	31,  // 36: muster.link.Attach.claims:type_name -> muster.link.Claim
+	6,   // 37: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
+	0,   // 38: muster.link.Attached.code:type_name -> muster.link.Code
+	46,  // 39: muster.link.Attached.self:type_name -> muster.link.SelfView
+	22,  // 40: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	1,   // 41: muster.link.Detach.cause:type_name -> muster.link.Cause
+	10,  // 42: muster.link.Report.rows:type_name -> muster.link.Active
+	31,  // 43: muster.link.Act.claim:type_name -> muster.link.Claim
+	34,  // 44: muster.link.Act.audience:type_name -> muster.link.Audience
+	35,  // 45: muster.link.Act.relations:type_name -> muster.link.Relations
+	36,  // 46: muster.link.Act.kick:type_name -> muster.link.Kick
+	37,  // 47: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	13,  // 48: muster.link.Act.contact:type_name -> muster.link.ContactAct
+	17,  // 49: muster.link.Act.publish:type_name -> muster.link.Publish
+	19,  // 50: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	20,  // 51: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	14,  // 52: muster.link.Act.import:type_name -> muster.link.Import
+	78,  // 53: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	81,  // 54: muster.link.Act.party:type_name -> muster.link.Companion
+	0,   // 55: muster.link.Acted.code:type_name -> muster.link.Code
+	18,  // 56: muster.link.Acted.published:type_name -> muster.link.Published
+	15,  // 57: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	15,  // 58: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	15,  // 59: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	24,  // 60: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	23,  // 61: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	19,  // 62: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	17,  // 63: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 64: muster.link.TransferDone.code:type_name -> muster.link.Code
+	28,  // 65: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	30,  // 66: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	29,  // 67: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	5,   // 68: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 69: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	55,  // 70: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	32,  // 71: muster.link.Audience.rules:type_name -> muster.link.Rule
+	33,  // 72: muster.link.Audience.grants:type_name -> muster.link.Grant
+	40,  // 73: muster.link.View.devices:type_name -> muster.link.Device
+	41,  // 74: muster.link.Row.view:type_name -> muster.link.View
+	42,  // 75: muster.link.Views.rows:type_name -> muster.link.Row
+	41,  // 76: muster.link.Change.views:type_name -> muster.link.View
+	41,  // 77: muster.link.Remask.views:type_name -> muster.link.View
+	41,  // 78: muster.link.SelfView.view:type_name -> muster.link.View
+	31,  // 79: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	34,  // 80: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	5,   // 81: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	52,  // 82: muster.link.Announce.watched:type_name -> muster.link.Watched
+	53,  // 83: muster.link.Announce.seen:type_name -> muster.link.Seen
+	55,  // 84: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	62,  // 85: muster.link.Announce.follows:type_name -> muster.link.Follow
+	57,  // 86: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 87: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	58,  // 88: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	56,  // 89: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	58,  // 90: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 91: muster.link.RoomReply.code:type_name -> muster.link.Code
+	58,  // 92: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	71,  // 93: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	58,  // 94: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	58,  // 95: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	58,  // 96: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	0,   // 97: muster.link.Following.code:type_name -> muster.link.Code
+	67,  // 98: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	69,  // 99: muster.link.Find.quick:type_name -> muster.link.Quick
+	88,  // 100: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	89,  // 101: muster.link.Ask.explain:type_name -> muster.link.Explain
+	84,  // 102: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	85,  // 103: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	86,  // 104: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	83,  // 105: muster.link.Ask.sights:type_name -> muster.link.Sights
+	82,  // 106: muster.link.Ask.naming:type_name -> muster.link.Naming
+	79,  // 107: muster.link.Ask.consent:type_name -> muster.link.Consent
+	76,  // 108: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	72,  // 109: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	71,  // 110: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	75,  // 111: muster.link.Ask.erased:type_name -> muster.link.Erased
+	68,  // 112: muster.link.Ask.find:type_name -> muster.link.Find
+	80,  // 113: muster.link.Ask.party:type_name -> muster.link.Party
+	0,   // 114: muster.link.Answer.code:type_name -> muster.link.Code
+	42,  // 115: muster.link.Answer.rows:type_name -> muster.link.Row
+	91,  // 116: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	15,  // 117: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	87,  // 118: muster.link.Answer.events:type_name -> muster.link.Event
+	78,  // 119: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	77,  // 120: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	70,  // 121: muster.link.Answer.found:type_name -> muster.link.Found
+	81,  // 122: muster.link.Answer.party:type_name -> muster.link.Companion
+	73,  // 123: muster.link.Answer.channels:type_name -> muster.link.Channel
+	124, // [124:124] is the sub-list for method output_type
+	124, // [124:124] is the sub-list for method input_type
+	124, // [124:124] is the sub-list for extension type_name
+	124, // [124:124] is the sub-list for extension extendee
+	0,   // [0:124] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -9728,6 +10044,7 @@ func file_actors_link_link_proto_init() {
 		(*Down_Said)(nil),
 		(*Down_Following)(nil),
 		(*Down_Admission)(nil),
+		(*Down_ChannelEvent)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[8].OneofWrappers = []any{}
 	file_actors_link_link_proto_msgTypes[9].OneofWrappers = []any{
@@ -9769,7 +10086,7 @@ func file_actors_link_link_proto_init() {
 		(*Find_Friend)(nil),
 		(*Find_Try)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[69].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[72].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -9783,6 +10100,8 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Consent)(nil),
 		(*Ask_Viewers)(nil),
 		(*Ask_Vapid)(nil),
+		(*Ask_Channels)(nil),
+		(*Ask_Trigger)(nil),
 		(*Ask_Erased)(nil),
 		(*Ask_Lobby)(nil),
 		(*Ask_Find)(nil),
@@ -9794,7 +10113,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   87,
+			NumMessages:   90,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

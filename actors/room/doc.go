@@ -20,4 +20,7 @@
 // A room that grows refuses nobody for its size, and changes its Mode instead. Beyond Full it is to everybody what it
 // was at its last tick: lists are pages of the roll, so that pages and changes fit together in whatever order they are
 // asked for, and no step costs more than a page but the tick.
+//
+// A Channel is a room for clients that cannot resume. A user's new place ends those that it has in grace; an edge is
+// told everything with its first subscriber, and the answer to an enter lists nobody.
 package room

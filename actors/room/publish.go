@@ -18,6 +18,9 @@ func (r *Room) change(m *member, f func()) {
 	if was != is || is && differs(before, m.now) {
 		r.version++
 	}
+	if was != is {
+		r.move(m.now.User)
+	}
 	if was && before.Sight != 0 {
 		r.unlike--
 	}

@@ -20,8 +20,9 @@ type Room struct {
 	lost    graces // places without a conn
 	edges   []subscribers
 	typists []typist
-	present map[string]int // places that attend, by user
-	stirred bool           // in this step
+	present map[string]int  // places that attend, by user
+	stirred bool            // in this step
+	moved   map[string]bool // of a channel: see Moved
 
 	mode    Mode               // of the last change
 	told    uint64             // its version
@@ -96,6 +97,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	var all []core.Edge // edges that get everything
 	switch in := in.(type) {
 	case Enter:
+		all = r.firstOfEdge(in)
 		out.Reply = r.enter(in)
 	case Leave:
 		if p := r.places[in.Session]; p != nil && p.user == in.User && in.ends(p) {
@@ -247,6 +249,7 @@ func (r *Room) occupy(p *place, in Enter) {
 		}
 		m.now.Info = m.info()
 	})
+	r.succeed(m)
 }
 
 // vacate ends the occupancy of place p; the user leaves with its last one.
@@ -316,7 +319,7 @@ func (r *Room) answer(in Input, reply *Reply) {
 	reply.Version, reply.Count = r.standing()
 	reply.Mode, reply.Partial = r.mode, r.Settling()
 	switch {
-	case reply.Partial && r.large():
+	case reply.Partial && r.large(), r.cfg.Channel && !lists:
 	case lists && r.mode > Full:
 		reply.Occupants, reply.More = r.page(list)
 	default:

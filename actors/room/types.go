@@ -16,7 +16,8 @@ type Config struct {
 	Names int  // visible occupants up to which the mode is Merged; default 5,000
 	Page  int  // occupants in a page, and in a merged change; default 500
 
-	Counts bool // who is Present
+	Counts  bool // who is Present
+	Channel bool // it is one of Pusher's protocol: see channel.go
 
 	Coalesce time.Duration // least time between two changes; default 100 ms
 

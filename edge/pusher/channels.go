@@ -1,0 +1,265 @@
+package pusher
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"time"
+
+	"muster/actors/link"
+	"muster/edge"
+)
+
+const (
+	askAgain = 250 * time.Millisecond // up to twice as long
+	askFor   = 10 * time.Second       // longer than a shard is without a leader, and settles
+)
+
+// shard is the channels of one shard that have subscribers here. It belongs to the shard's turns, as all here does.
+type shard struct {
+	channels map[string]*channel
+	passed   recent
+}
+
+type channel struct {
+	name    string
+	subs    map[*subscription]bool
+	waiting []*subscription   // have their place, and wait to be among the members
+	members map[string]string // user_info by user; nil: the core has not said yet
+}
+
+// subscription is a socket's place in a channel.
+type subscription struct {
+	conn       *conn
+	channel    string
+	shard      uint32
+	user, info string // of a member
+
+	ready bool               // it was told that it has succeeded
+	last  *link.ChannelEvent // of a cache channel, until then
+}
+
+func (sub *subscription) command() *link.RoomCommand {
+	c := sub.conn
+	return &link.RoomCommand{
+		App: app, Room: link.ChannelRoom(sub.channel), User: cmp.Or(sub.user, c.id), Session: c.id, Conn: c.out.ID(),
+	}
+}
+
+func (sub *subscription) place() *link.RoomCommand {
+	c := sub.command()
+	c.What = &link.RoomCommand_Enter{Enter: &link.RoomEnter{Occupy: sub.user != "", Subscribe: true, Info: sub.info}}
+	return c
+}
+
+// channelOf is nil if the subscription has ended.
+func (s *Server) channelOf(sub *subscription) *channel {
+	if ch := s.shards[sub.shard].channels[sub.channel]; ch != nil && ch.subs[sub] {
+		return ch
+	}
+	return nil
+}
+
+// enter begins a subscription. It may be called from anywhere, as may leave and relay.
+func (s *Server) enter(sub *subscription) {
+	s.cfg.Edge.InTurn(sub.shard, func(t edge.Turn) {
+		all := s.shards[sub.shard].channels
+		if all[sub.channel] == nil {
+			all[sub.channel] = &channel{name: sub.channel, subs: map[*subscription]bool{}}
+		}
+		all[sub.channel].subs[sub] = true
+		s.subscriptions.Inc()
+		s.askPlace(t, sub)
+	})
+}
+
+// askPlace asks until a core has decided: a client does not ask twice.
+func (s *Server) askPlace(t edge.Turn, sub *subscription) {
+	if s.channelOf(sub) == nil {
+		return
+	}
+	t.Ask(&link.Up{Body: &link.Up_Room{Room: sub.place()}}, func(d *link.Down) {
+		switch ch, r := s.channelOf(sub), d.GetRoom(); {
+		case ch == nil:
+		case r == nil || passes(r.Code):
+			time.AfterFunc(askAgain+rand.N(askAgain), func() {
+				s.cfg.Edge.InTurn(sub.shard, func(t edge.Turn) { s.askPlace(t, sub) })
+			})
+		case r.Code == link.Code_OK:
+			sub.last, ch.waiting = r.Last, append(ch.waiting, sub)
+			ch.welcome()
+		default:
+			s.drop(t, sub, link.Cause_BYE)
+			sub.conn.forget(sub)
+			sub.conn.out.Send(refusalOf(sub.channel, r))
+		}
+	})
+}
+
+// passes reports a refusal that will be over soon.
+func passes(c link.Code) bool {
+	return c == link.Code_MOVING || c == link.Code_BUSY || c == link.Code_UNAVAILABLE || c == link.Code_UNKNOWN_OUTCOME
+}
+
+func refusalOf(channel string, r *link.RoomReply) []byte {
+	if r.Code == link.Code_LIMIT {
+		return overLimit(channel, r.Message)
+	}
+	return refusalFrame(channel, "ServerError", http.StatusInternalServerError, r.Message)
+}
+
+func (s *Server) leave(sub *subscription, cause link.Cause) {
+	s.cfg.Edge.InTurn(sub.shard, func(t edge.Turn) { s.drop(t, sub, cause) })
+}
+
+func (s *Server) drop(t edge.Turn, sub *subscription, cause link.Cause) {
+	ch := s.channelOf(sub)
+	if ch == nil {
+		return
+	}
+	s.subscriptions.Dec()
+	if delete(ch.subs, sub); len(ch.subs) == 0 {
+		delete(s.shards[sub.shard].channels, ch.name)
+	}
+	ch.waiting = slices.DeleteFunc(ch.waiting, func(other *subscription) bool { return other == sub })
+	c := sub.command()
+	c.What = &link.RoomCommand_Leave{Leave: cause}
+	t.Tell(&link.Up{Body: &link.Up_Room{Room: c}})
+}
+
+// relay gives a client's event to the core, which gives it to the edges.
+func (s *Server) relay(from *subscription, e *link.ChannelEvent) {
+	s.cfg.Edge.InTurn(from.shard, func(t edge.Turn) {
+		if s.channelOf(from) == nil || !from.ready {
+			from.conn.complain(0, "client events are for subscriptions that have succeeded")
+			return
+		}
+		s.events.WithLabelValues("client").Inc()
+		t.Tell(triggering(e))
+	})
+}
+
+// Places implements edge.Dialect.
+func (s *Server) Places(shard uint32) (all []*link.RoomCommand) {
+	for _, ch := range s.shards[shard].channels {
+		for sub := range ch.subs {
+			all = append(all, sub.place())
+		}
+	}
+	return all
+}
+
+// Down implements edge.Dialect.
+func (s *Server) Down(m *link.Down) {
+	sh, e := &s.shards[m.Shard], m.GetChannelEvent()
+	name, _ := link.ChannelOf(cmp.Or(e.GetRoom(), m.GetRoomChange().GetRoom()))
+	switch ch := sh.channels[name]; {
+	case ch == nil:
+	case e == nil:
+		ch.change(m.GetRoomChange())
+		ch.welcome()
+	case e.Id == 0 || sh.passed.first(e.Id, time.Now()):
+		ch.tell(eventFrame(name, e), e.Except)
+		for _, sub := range ch.waiting {
+			if e.Id != 0 && link.IsCacheChannel(name) {
+				sub.last = e
+			}
+		}
+	}
+}
+
+// tell writes frames to the subscribers, but for one socket.
+func (ch *channel) tell(frames []byte, except string) {
+	for sub := range ch.subs {
+		if sub.ready && sub.conn.id != except {
+			sub.conn.out.Send(frames)
+		}
+	}
+}
+
+// change takes over what the core says of the members.
+func (ch *channel) change(c *link.RoomChange) {
+	if ch.members == nil && !c.All { // of subscribers who have gone since
+		return
+	}
+	gone := map[string]string{}
+	if c.All {
+		gone, ch.members = ch.members, make(map[string]string, len(c.Enter))
+	}
+	var frames []byte
+	for _, o := range slices.Concat(c.Enter, c.Update) {
+		_, was := gone[o.User]
+		if _, is := ch.members[o.User]; !was && !is {
+			frames = append(frames, frame("pusher_internal:member_added", ch.name,
+				object{"user_id": o.User, "user_info": infoOf(o.Info)})...)
+		}
+		ch.members[o.User] = o.Info
+		delete(gone, o.User)
+	}
+	for _, o := range c.Leave {
+		if info, is := ch.members[o.User]; is {
+			gone[o.User] = info
+			delete(ch.members, o.User)
+		}
+	}
+	for _, user := range slices.Sorted(maps.Keys(gone)) {
+		frames = append(frames, frame("pusher_internal:member_removed", ch.name, object{"user_id": user})...)
+	}
+	if frames != nil {
+		ch.tell(frames, "")
+	}
+}
+
+func infoOf(info string) json.RawMessage { return json.RawMessage(cmp.Or(info, "null")) }
+
+// welcome tells those who wait, and need not any more, that they have succeeded.
+func (ch *channel) welcome() {
+	var success []byte
+	ch.waiting = slices.DeleteFunc(ch.waiting, func(sub *subscription) bool {
+		if _, listed := ch.members[sub.user]; sub.user != "" && !listed {
+			return false
+		}
+		if success == nil {
+			success = frame("pusher_internal:subscription_succeeded", ch.name, ch.presence())
+		}
+		sub.conn.out.Send(success)
+		if sub.last != nil {
+			sub.conn.out.Send(eventFrame(ch.name, sub.last))
+		} else if link.IsCacheChannel(ch.name) {
+			sub.conn.out.Send(eventFrame(ch.name, &link.ChannelEvent{Name: "pusher:cache_miss"}))
+		}
+		sub.ready, sub.last = true, nil
+		return true
+	})
+}
+
+// presence is the data of subscription_succeeded.
+func (ch *channel) presence() object {
+	if !isPresence(ch.name) {
+		return object{}
+	}
+	hash := make(map[string]json.RawMessage, len(ch.members))
+	for user, info := range ch.members {
+		hash[user] = infoOf(info)
+	}
+	return object{"presence": object{"ids": slices.Sorted(maps.Keys(hash)), "hash": hash, "count": len(hash)}}
+}
+
+// recent is the ids of events that may yet come again.
+type recent struct {
+	now, before map[uint64]bool
+	since       time.Time
+}
+
+// first notes an id, and reports whether it is new.
+func (r *recent) first(id uint64, now time.Time) bool {
+	if now.Sub(r.since) > 2*askFor {
+		*r = recent{now: map[uint64]bool{}, before: r.now, since: now}
+	}
+	known := r.now[id] || r.before[id]
+	r.now[id] = true
+	return !known
+}

@@ -1,0 +1,271 @@
+package pusher
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"sync"
+	"unicode/utf8"
+
+	"golang.org/x/time/rate"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge"
+)
+
+const activityTimeout = 30 // seconds of silence after which a client pings
+
+// conn is the protocol's side of one socket.
+type conn struct {
+	server  *Server
+	id      string  // socket_id
+	refusal problem // why it is not let in, if it is not
+	out     *edge.Conn
+	events  *rate.Limiter // of Read
+
+	mu    sync.Mutex
+	subs  map[string]*subscription // by channel; nil before Begin and after End
+	ended bool
+	user  *user // nil: it has not signed in
+}
+
+func (s *Server) newConn(r *http.Request) *conn {
+	c := &conn{server: s, id: fmt.Sprintf("%d.%d", rand.Int64N(1e12), rand.Int64N(1e12))}
+	switch version := r.URL.Query().Get("protocol"); {
+	case r.PathValue("key") != s.cfg.Key:
+		c.refusal = problem{codeUnknownKey, "no application has this key"}
+	case version != "" && version != "5" && version != "6" && version != "7":
+		c.refusal = problem{codeProtocol, "protocol 7 is spoken here"}
+	case !s.cfg.Upgraded():
+		c.refusal = problem{codeLater, notUpgraded}
+	}
+	return c
+}
+
+const notUpgraded = "channels are known when all nodes are upgraded"
+
+// Begin implements edge.Speaker.
+func (c *conn) Begin(out *edge.Conn) {
+	if c.out = out; c.refusal.code != 0 {
+		out.Close(wire.CloseNotPermitted)
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.ended {
+		c.subs = map[string]*subscription{}
+		c.server.connections.Inc()
+		out.Send(frame("pusher:connection_established", "",
+			object{"socket_id": c.id, "activity_timeout": activityTimeout}))
+	}
+}
+
+// Farewell implements edge.Speaker.
+func (c *conn) Farewell(why wire.CloseCode) ([]byte, uint16) {
+	p := cmp.Or(c.refusal, closing(why))
+	return p.frame(), p.code
+}
+
+// End implements edge.Speaker.
+func (c *conn) End(cause link.Cause) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.subs != nil {
+		c.server.connections.Dec()
+	}
+	for _, sub := range c.subs {
+		c.server.leave(sub, cause)
+	}
+	c.subs, c.ended = nil, true
+}
+
+// Shards implements edge.Speaker.
+func (c *conn) Shards() (set uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, sub := range c.subs {
+		set |= 1 << sub.shard
+	}
+	return set
+}
+
+// message is what a client says.
+type message struct {
+	Event, Channel string
+	Data           json.RawMessage
+}
+
+// request is the data of a client's events of the protocol.
+type request struct {
+	Channel, Auth string
+	ChannelData   string `json:"channel_data"`
+	UserData      string `json:"user_data"`
+}
+
+// Read implements edge.Speaker.
+func (c *conn) Read(line []byte) {
+	var m message
+	switch {
+	case !utf8.Valid(line) || json.Unmarshal(line, &m) != nil:
+		c.complain(0, "want a JSON object with event and data")
+	case m.Event == "pusher:ping":
+		c.out.Send(frame("pusher:pong", "", object{}))
+	case m.Event == "pusher:pong":
+	case m.Event == "pusher:subscribe":
+		c.with(m, c.subscribe)
+	case m.Event == "pusher:unsubscribe":
+		c.with(m, c.unsubscribe)
+	case m.Event == "pusher:signin":
+		c.with(m, c.signIn)
+	case strings.HasPrefix(m.Event, "client-"):
+		c.send(m)
+	default:
+		c.complain(0, "the name of a client's event begins with client-")
+	}
+}
+
+func (c *conn) complain(code uint16, why string) { c.out.Send(problem{code, why}.frame()) }
+
+// with goes on with the data of a message, which some clients put into a string.
+func (c *conn) with(m message, do func(request)) {
+	var r request
+	if within := ""; json.Unmarshal(m.Data, &within) == nil {
+		m.Data = []byte(within)
+	}
+	if json.Unmarshal(m.Data, &r) != nil {
+		c.complain(0, m.Event+": data is not what the protocol wants")
+		return
+	}
+	do(r)
+}
+
+func (c *conn) subscribe(r request) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	sub, refused := c.authorize(r)
+	old := c.subs[r.Channel]
+	switch {
+	case c.ended:
+	case refused != nil:
+		c.out.Send(refused)
+	case old == nil && len(c.subs) >= c.mostChannels(r.Channel):
+		c.out.Send(overLimit(r.Channel, fmt.Sprintf("a socket has at most %d channels", maxSubscribed)))
+	default:
+		if old != nil {
+			c.server.leave(old, link.Cause_BYE)
+		}
+		c.subs[r.Channel] = sub
+		c.server.enter(sub)
+	}
+}
+
+// mostChannels is how many the socket may have when it adds one. That of its user does not count.
+func (c *conn) mostChannels(added string) int {
+	if c.user != nil && (link.IsUserChannel(added) || c.subs[link.UserChannel(c.user.id)] != nil) {
+		return maxSubscribed + 1
+	}
+	return maxSubscribed
+}
+
+func overLimit(channel, why string) []byte {
+	return refusalFrame(channel, "LimitReached", http.StatusTooManyRequests, why)
+}
+
+// authorize is the subscription that a request is good for, or the frame that says why it is not.
+func (c *conn) authorize(r request) (sub *subscription, refused []byte) {
+	sub = &subscription{conn: c, channel: r.Channel, shard: shardOf(r.Channel)}
+	signed := []string{c.id, r.Channel}
+	if r.ChannelData != "" {
+		signed = append(signed, r.ChannelData)
+	}
+	switch {
+	case link.IsUserChannel(r.Channel):
+		if c.user == nil || !c.user.connected || r.Channel != link.UserChannel(c.user.id) {
+			return nil, refusalFrame(r.Channel, "AuthError", http.StatusUnauthorized, "sign in as this user first")
+		}
+	case !channelName.MatchString(r.Channel):
+		return nil, refusalFrame(r.Channel, "BadRequest", http.StatusBadRequest, wantChannel)
+	case !isPrivate(r.Channel) && !isPresence(r.Channel):
+	case !c.server.cfg.authorizes(r.Auth, signed...):
+		return nil, refusalFrame(r.Channel, "AuthError", http.StatusUnauthorized,
+			"auth is not the application's signature of this socket_id, channel and channel_data")
+	case isPresence(r.Channel):
+		var ok bool
+		if sub.user, sub.info, ok = member(r.ChannelData); !ok {
+			return nil, refusalFrame(r.Channel, "BadRequest", http.StatusBadRequest,
+				"channel_data wants a user_id of 1 to 128 bytes of printable text, and at most 1 KiB of user_info")
+		}
+	}
+	return sub, nil
+}
+
+// userID is an id that may be written as a number.
+type userID string
+
+func (id *userID) UnmarshalJSON(b []byte) error {
+	var n json.Number
+	if b[0] != '"' && json.Unmarshal(b, &n) == nil {
+		*id = userID(n)
+		return nil
+	}
+	return json.Unmarshal(b, (*string)(id))
+}
+
+// member reads channel_data.
+func member(data string) (user, info string, ok bool) {
+	var m struct {
+		ID   userID          `json:"user_id"`
+		Info json.RawMessage `json:"user_info"`
+	}
+	var short bytes.Buffer
+	if json.Unmarshal([]byte(data), &m) != nil || m.Info != nil && json.Compact(&short, m.Info) != nil {
+		return "", "", false
+	}
+	return string(m.ID), short.String(), wire.ValidUser(string(m.ID)) && short.Len() <= wire.MaxInfo
+}
+
+func (c *conn) unsubscribe(r request) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if sub := c.subs[r.Channel]; sub != nil {
+		delete(c.subs, r.Channel)
+		c.server.leave(sub, link.Cause_BYE)
+	}
+}
+
+// forget drops a subscription that the core has refused.
+func (c *conn) forget(sub *subscription) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.subs[sub.channel] == sub {
+		delete(c.subs, sub.channel)
+	}
+}
+
+// send takes a client's event for the other subscribers.
+func (c *conn) send(m message) {
+	if c.events == nil {
+		c.events = rate.NewLimiter(clientRate, clientRate)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch sub := c.subs[m.Channel]; {
+	case !c.server.cfg.ClientEvents:
+		c.complain(0, "client events are switched off: see the setting pusher-client-events")
+	case sub == nil || !isPrivate(m.Channel) && !isPresence(m.Channel) || isEncrypted(m.Channel):
+		c.complain(0, "client events are for private and presence channels that are subscribed and not encrypted")
+	case len(m.Event) > maxEventName || len(m.Data) > maxData:
+		c.complain(0, "an event has a name of at most 200 bytes, and 10 KiB of data")
+	case !c.events.Allow():
+		c.complain(codeClientRate, "more than 10 client events a second")
+	default:
+		c.server.relay(sub, &link.ChannelEvent{
+			Room: link.ChannelRoom(m.Channel), Name: m.Event, Data: string(m.Data), Except: c.id, User: sub.user,
+		})
+	}
+}

@@ -1,0 +1,83 @@
+package pusher
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+
+	"muster/actors/link"
+	"muster/edge"
+	"muster/edge/auth"
+)
+
+// app is the application of Muster that Pusher's users and channels belong to.
+const app = auth.DefaultApp
+
+// Bounds of the protocol.
+const (
+	maxData       = 10 << 10 // bytes of an event's data
+	maxEventName  = 200
+	maxTriggered  = 100 // channels of one event
+	maxBatch      = 10
+	maxSubscribed = 100 // channels of one socket, beside that of its user
+	clientRate    = 10  // client events a second
+)
+
+// Config is what a server is made with.
+type Config struct {
+	Credentials
+	Edge         *edge.Edge
+	ClientEvents bool             // subscribers may send events
+	Upgraded     func() bool      // all nodes know channels
+	Now          func() time.Time // that signed times are held against
+}
+
+// Server is Pusher's protocol on one edge. Safe for concurrent use.
+type Server struct {
+	cfg    Config
+	shards [link.Shards]shard
+	*metrics
+}
+
+// New makes the server of an edge that has no link yet.
+func New(cfg Config) *Server {
+	s := &Server{cfg: cfg, metrics: newMetrics()}
+	for i := range s.shards {
+		s.shards[i].channels = map[string]*channel{}
+	}
+	cfg.Edge.Speak(s)
+	return s
+}
+
+// Handle adds the paths of sockets and of the HTTP API.
+func (s *Server) Handle(mux *http.ServeMux) {
+	mux.HandleFunc("GET /app/{key}", func(w http.ResponseWriter, r *http.Request) {
+		s.cfg.Edge.Accept(w, r, s.newConn(r))
+	})
+	for pattern, do := range map[string]operation{
+		"POST /apps/{app}/events":                             s.trigger,
+		"POST /apps/{app}/batch_events":                       s.triggerBatch,
+		"GET /apps/{app}/channels":                            s.listChannels,
+		"GET /apps/{app}/channels/{channel}":                  s.getChannel,
+		"GET /apps/{app}/channels/{channel}/users":            s.listUsers,
+		"POST /apps/{app}/users/{user}/terminate_connections": s.terminate,
+	} {
+		mux.Handle(pattern, s.signed(do))
+	}
+}
+
+var (
+	channelName = regexp.MustCompile(`^[A-Za-z0-9_\-=@,.;]{1,200}$`)
+	socketID    = regexp.MustCompile(`^\d{1,20}\.\d{1,20}$`)
+)
+
+const wantChannel = "a channel's name is 1 to 200 of A-Z a-z 0-9 _ - = @ , . ;"
+
+func isPresence(channel string) bool  { return strings.HasPrefix(channel, "presence-") }
+func isPrivate(channel string) bool   { return strings.HasPrefix(channel, "private-") }
+func isEncrypted(channel string) bool { return strings.HasPrefix(channel, "private-encrypted-") }
+
+func shardOf(channel string) uint32 {
+	return link.ShardOf(app, link.KindRoom, link.ChannelRoom(channel))
+}

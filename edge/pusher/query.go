@@ -1,0 +1,120 @@
+package pusher
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"muster/actors/link"
+)
+
+// attributes are what the parameter info asks for.
+type attributes struct{ users, subscriptions bool }
+
+func parseInfo(info string) (a attributes, err error) {
+	for word := range strings.SplitSeq(info, ",") {
+		switch strings.TrimSpace(word) {
+		case "":
+		case "user_count":
+			a.users = true
+		case "subscription_count":
+			a.subscriptions = true
+		default:
+			return a, bad("info: want user_count or subscription_count")
+		}
+	}
+	return a, nil
+}
+
+// of are those of the attributes that a channel has.
+func (a attributes) of(name string, c *link.Channel) object {
+	switch {
+	case a.users && isPresence(name):
+		return object{"user_count": c.GetUsers()}
+	case a.subscriptions && !isPresence(name):
+		return object{"subscription_count": c.GetSubscriptions()}
+	}
+	return object{}
+}
+
+// only is the channel of an answer about one.
+func only(d *link.Down) *link.Channel {
+	for _, c := range d.GetAnswer().GetChannels() {
+		return c
+	}
+	return nil
+}
+
+func (s *Server) query(ctx context.Context, shard uint32, q *link.ChannelQuery) (*link.Down, error) {
+	return s.ask(ctx, shard, func() *link.Up { return asking(&link.Ask{What: &link.Ask_Channels{Channels: q}}) })
+}
+
+func (s *Server) listChannels(ctx context.Context, c call) (object, error) {
+	prefix := c.query.Get("filter_by_prefix")
+	wants, err := parseInfo(c.query.Get("info"))
+	switch {
+	case err != nil:
+		return nil, err
+	case prefix != "" && !channelName.MatchString(prefix):
+		return nil, bad("filter_by_prefix: " + wantChannel)
+	case wants.users && !isPresence(prefix):
+		return nil, bad("user_count wants filter_by_prefix=presence-")
+	}
+	var all errgroup.Group
+	var answers [link.Shards]*link.Down
+	for shard := range answers {
+		all.Go(func() (err error) {
+			answers[shard], err = s.query(ctx, uint32(shard), &link.ChannelQuery{Prefix: prefix})
+			return err
+		})
+	}
+	if err := all.Wait(); err != nil {
+		return nil, err
+	}
+	channels := object{}
+	for _, d := range answers {
+		if d.GetAnswer().GetMore() {
+			return nil, refusal{http.StatusRequestEntityTooLarge, "too many channels: give a longer filter_by_prefix"}
+		}
+		for _, found := range d.GetAnswer().GetChannels() {
+			name, _ := link.ChannelOf(found.Room)
+			channels[name] = wants.of(name, found)
+		}
+	}
+	return object{"channels": channels}, nil
+}
+
+func (s *Server) getChannel(ctx context.Context, c call) (object, error) {
+	name := c.PathValue("channel")
+	wants, err := parseInfo(c.query.Get("info"))
+	switch {
+	case err != nil:
+		return nil, err
+	case !channelName.MatchString(name):
+		return nil, bad(wantChannel)
+	case wants.users && !isPresence(name):
+		return nil, bad("user_count is of presence channels")
+	case wants.subscriptions && isPresence(name):
+		return nil, bad("subscription_count is not of presence channels")
+	}
+	d, err := s.query(ctx, shardOf(name), &link.ChannelQuery{Room: link.ChannelRoom(name)})
+	found := only(d)
+	answer := wants.of(name, found)
+	answer["occupied"] = found.GetUsers()+found.GetSubscriptions() > 0
+	return answer, err
+}
+
+func (s *Server) listUsers(ctx context.Context, c call) (object, error) {
+	name := c.PathValue("channel")
+	if !channelName.MatchString(name) || !isPresence(name) {
+		return nil, bad("users are of presence channels")
+	}
+	d, err := s.query(ctx, shardOf(name), &link.ChannelQuery{Room: link.ChannelRoom(name), Members: true})
+	users := []object{}
+	for _, id := range only(d).GetMembers() {
+		users = append(users, object{"id": id})
+	}
+	return object{"users": users}, err
+}

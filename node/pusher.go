@@ -1,0 +1,91 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/actors"
+	"muster/clients/wire"
+	"muster/edge/hooks"
+	"muster/edge/pusher"
+)
+
+// minPusherSecret is how long that secret is at least. Pusher's own have 20 characters.
+const minPusherSecret = 16
+
+func (c *Config) checkPusher() error {
+	if !c.Pusher {
+		if c.PusherKey+c.PusherSecret+c.PusherWebhook != "" {
+			return errors.New("pusher-key, pusher-secret and pusher-webhook need --pusher")
+		}
+		return nil
+	}
+	switch app := c.pusherApp(); {
+	case app.ID == "" || strings.Trim(app.ID, "0123456789") != "":
+		return fmt.Errorf("pusher-app-id: %q is not a number; write digits, such as 1", app.ID)
+	case !wire.ValidID(app.Key):
+		return errors.New("pusher-key: write letters and digits, such as from `openssl rand -hex 10`")
+	case len(app.Secret) < minPusherSecret && !c.Dev:
+		return fmt.Errorf("pusher-secret: write %d or more random characters, such as from `openssl rand -hex 16`",
+			minPusherSecret)
+	}
+	for _, name := range c.PusherWebhookEvents {
+		if !slices.Contains(pusher.WebhookEvents, name) {
+			return fmt.Errorf("pusher-webhook-events: %q is none of %s", name, strings.Join(pusher.WebhookEvents, ", "))
+		}
+	}
+	if c.PusherWebhook == "" {
+		return nil
+	}
+	if err := hooks.CheckURL(c.PusherWebhook, c.WebhookAllowHTTP); err != nil {
+		return fmt.Errorf("pusher-%w", err)
+	}
+	return nil
+}
+
+func (c *Config) pusherApp() pusher.Credentials {
+	app := pusher.Credentials{ID: c.PusherAppID, Key: c.PusherKey, Secret: c.PusherSecret}
+	if c.Dev {
+		app.Key, app.Secret = cmp.Or(app.Key, "dev"), cmp.Or(app.Secret, "dev")
+	}
+	return app
+}
+
+// channels is what a core must know of Pusher's; nil without them.
+func (c *Config) channels() *actors.Channels {
+	switch {
+	case !c.Pusher:
+		return nil
+	case c.PusherWebhook == "":
+		return &actors.Channels{}
+	}
+	return &actors.Channels{Webhooks: c.PusherWebhookEvents}
+}
+
+// startPusher has the edge speak Pusher's protocol, if that is wanted.
+func (n *Node) startPusher() {
+	if !n.cfg.Pusher || !n.cfg.edge() {
+		return
+	}
+	n.pusher = pusher.New(pusher.Config{
+		Credentials: n.cfg.pusherApp(), Edge: n.edge, ClientEvents: n.cfg.PusherClientEvents || n.cfg.Dev,
+		Upgraded: n.anyUser, Now: n.clock.Now,
+	})
+	n.registry.MustRegister(n.pusher.Collectors()...)
+}
+
+// startPusherWebhook makes what sends the events of channels, if they are wanted. It begins with the shards that open.
+func (n *Node) startPusherWebhook(core *actors.Node) {
+	if n.cfg.PusherWebhook == "" {
+		return
+	}
+	n.pusherWebhook = pusher.NewWebhook(pusher.WebhookConfig{
+		Credentials: n.cfg.pusherApp(), URL: n.cfg.PusherWebhook, Source: actors.NewChannelEvents(core),
+		Now: n.clock.Now, Log: n.log,
+	})
+	n.registry.MustRegister(n.pusherWebhook.Events)
+	n.feeds = append(n.feeds, n.pusherWebhook.Feed)
+}
