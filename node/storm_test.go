@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,8 +18,8 @@ import (
 	"muster/node"
 )
 
-// For each of three lobbies 5,000 users join at once, and the node of the lobbies dies when the first of them has a
-// seat. Exactly as many get one as there are, and they are those who were told so; all others are told FULL.
+// For each of three lobbies 5,000 users join at once, and the node of the lobbies dies with the first answer.
+// Exactly as many get a seat as there are, and they are those who were told so; all others are told FULL.
 func TestStormOfJoins(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -55,19 +54,14 @@ func TestStormOfJoins(t *testing.T) {
 			`"lobby":{"capacity":%d,"grace_ms":%d,"empty_ms":%[3]d}}}`, s.room, seats, 1<<53-1), "")
 		storms = append(storms, s)
 	}
-	var answered atomic.Int64
-	kill, begin := sync.OnceFunc(func() {
-		t.Logf("the node dies after %d answers", answered.Load())
-		victim.Kill()
-	}), make(chan struct{})
+	kill, begin := sync.OnceFunc(victim.Kill), make(chan struct{})
 	for i, c := range clients {
 		for _, s := range storms {
 			all.Go(func() {
 				<-begin
 				err := c.JoinRoom(ctx, s.room) // which sends the same id again while that can help
-				if answered.Add(1); s.note(t, fmt.Sprint("u", i), err) {
-					kill()
-				}
+				kill()
+				s.note(t, fmt.Sprint("u", i), err)
 			})
 		}
 	}
@@ -103,8 +97,7 @@ type storm struct {
 	full   int
 }
 
-// note reports that the user has a seat.
-func (s *storm) note(t *testing.T, user string, err error) bool {
+func (s *storm) note(t *testing.T, user string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
@@ -115,7 +108,6 @@ func (s *storm) note(t *testing.T, user string, err error) bool {
 	case !t.Failed():
 		t.Errorf("%s in %s: %v", user, s.room, err)
 	}
-	return err == nil
 }
 
 // roomOn is the id of a room whose shard a node leads.
