@@ -9,6 +9,8 @@
 //	wishes.ts, claims.ts               what is declared anew: users and rooms; claims of the session
 //	view.ts, room.ts, outbox.ts        what comes back
 //	log.ts, sending.ts, once.ts        what is said in rooms that last, and what goes there
+//	lobbies.ts, tickets.ts             the ways into a lobby
+//	lobby.ts, seats.ts                 one lobby; how an entry changes it
 //	device.ts, tab.ts, storage.ts      which device this is; what the browser keeps
 //	page.ts, input.ts                  what the browser tells; whether the user is there
 //	push.ts                            the browser's subscription to Web Push

@@ -11,6 +11,7 @@ var MusterError = class extends Error {
 		this.retryable = e.retryable || false;
 		this.retryAfterMs = e.retry_after_ms || 0;
 		if (e.data) this.data = e.data;
+		if (e.lobbies) this.lobbies = e.lobbies;
 		if (e.users) this.users = e.users;
 	}
 };
@@ -70,6 +71,415 @@ function portions(ids, limit = WATCH) {
 	}
 	return out;
 }
+// src/events.ts
+const Target = EventTarget;
+// src/retry.ts
+const BACKOFF_MS = {
+	min: 200,
+	max: 2e4
+};
+function backoff(n, retryAfterMs = 0, random = Math.random) {
+	const cap = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 2 ** Math.min(n, 16));
+	return Math.max(retryAfterMs, random() * cap);
+}
+function verdict(code, canRefresh) {
+	if (code === 4510) return "renew";
+	if (code === 4013 && !canRefresh) return "final";
+	return code >= 4500 && code <= 4999 ? "final" : "retry";
+}
+function abortable(promise, signal) {
+	if (!signal) return promise;
+	return new Promise((resolve, reject) => {
+		const aborted = () => reject(signal.reason);
+		signal.addEventListener("abort", aborted, { once: true });
+		promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", aborted));
+	});
+}
+// src/tab.ts
+const DUPLICATE_MS = 300;
+function newId() {
+	return Array.from(crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16)), (b) => b.toString(16).padStart(2, "0")).join("");
+}
+function messageId(ms) {
+	const random = newId();
+	const variant = (parseInt(random.slice(0, 1), 16) & 3 | 8).toString(16);
+	const hex = `${Math.floor(ms).toString(16).padStart(12, "0")}7${random.slice(1, 4)}${variant}${random.slice(4, 19)}`;
+	return [
+		hex.slice(0, 8),
+		hex.slice(8, 12),
+		hex.slice(12, 16),
+		hex.slice(16, 20),
+		hex.slice(20)
+	].join("-");
+}
+const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
+var Tab = class {
+	#store;
+	#channel;
+	#nonce = newId();
+	#asking = false;
+	#taken = false;
+	device;
+	renewed = false;
+	constructor(store) {
+		this.#store = store;
+		this.device = this.get("device") || "";
+	}
+	get(key) {
+		return this.#store.getItem(key);
+	}
+	set(key, value) {
+		if (value) this.#store.setItem(key, value);
+		else this.#store.removeItem(key);
+	}
+	attempt() {
+		const next = Number(this.get("attempt")) + 1;
+		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
+		this.set("attempt", String(n));
+		return n;
+	}
+	is(named) {
+		return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
+	}
+	static beside(named) {
+		return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
+	}
+	renew(device = newId()) {
+		this.renewed = this.device !== "";
+		this.device = device;
+		this.set("device", this.device);
+		this.set("session", "");
+	}
+	async claim() {
+		const free = this.get("free");
+		this.set("free", "");
+		if (!this.device) this.renew();
+		const channel = this.#listen();
+		if (!channel || free || !this.get("session")) return;
+		this.#asking = true;
+		this.#taken = false;
+		channel.postMessage({
+			ask: this.device,
+			nonce: this.#nonce
+		});
+		await new Promise((r) => setTimeout(r, DUPLICATE_MS));
+		this.#asking = false;
+		if (this.#taken) this.renew();
+	}
+	#listen() {
+		this.#channel?.close();
+		let channel;
+		try {
+			channel = this.#channel = new BroadcastChannel("muster.device");
+		} catch {
+			return;
+		}
+		channel.onmessage = ({ data }) => {
+			if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce)) channel.postMessage({ taken: data.nonce });
+			if (data.taken === this.#nonce) this.#taken = true;
+		};
+		channel.unref?.();
+		return channel;
+	}
+	release() {
+		this.#channel?.close();
+		this.#channel = void 0;
+		this.set("free", "1");
+	}
+};
+// src/once.ts
+const OUTBOX_FULL = 127;
+const WITHOUT_ID = [
+	"delete",
+	"append",
+	"room.get",
+	"room.end",
+	"lobby.token",
+	"lobby.list",
+	"lobby.mine",
+	"queue.join",
+	"queue.leave"
+];
+async function once(session, method, params, { client_id = "", signal }) {
+	let id = "";
+	for (let n = 0, unreadable = 0;; n++) try {
+		signal?.throwIfAborted();
+		while (!session.conn) await session.up();
+		signal?.throwIfAborted();
+		id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
+		const all = WITHOUT_ID.some((m) => m === method) ? params : {
+			...params,
+			client_id: id
+		};
+		return await abortable(session.conn.call(method, all), signal);
+	} catch (thrown) {
+		const error = asError(thrown);
+		if (error.name === "UNREADABLE") unreadable++;
+		if (!error.retryable || error.code === OUTBOX_FULL || signal?.aborted || unreadable === 3) {
+			if (id && thrown instanceof Error) error.clientId = id;
+			throw thrown;
+		}
+		await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
+	}
+}
+// src/seats.ts
+const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
+function patched(value, patch) {
+	if (!isObject(patch)) return patch;
+	const fields = new Map(Object.entries(isObject(value) ? value : {}));
+	for (const [key, change] of Object.entries(patch)) if (change === null) fields.delete(key);
+	else fields.set(key, patched(fields.get(key), change));
+	return Object.fromEntries(fields);
+}
+function applied(state, entry, user) {
+	const now = {
+		...state,
+		head: entry.offset
+	};
+	if (entry.count) now.count = entry.count;
+	if (entry.lobby) now.lobby = {
+		...entry.lobby,
+		seats: state.lobby?.seats
+	};
+	if (entry.changed) change(now, entry.changed);
+	if (entry.members) reseat(now, entry.members, user);
+	return now;
+}
+function change(now, { settings, document }) {
+	now.ver = now.head;
+	if (settings) now.settings = {
+		...now.settings,
+		...settings,
+		lobby: {
+			...now.settings?.lobby,
+			...settings.lobby
+		}
+	};
+	if (document) now.document = patched(now.document, document);
+}
+function reseat(now, changes, me) {
+	const seats = new Map(now.lobby?.seats?.map((seat) => [seat.user, seat]));
+	for (const { user, seat, role, muted_until } of changes) {
+		if (seat) seats.set(user, {
+			...seat,
+			user
+		});
+		else seats.delete(user);
+		if (user === me) Object.assign(now, {
+			role,
+			muted_until
+		});
+	}
+	const sorted = [...seats.values()].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+	now.lobby = {
+		...now.lobby,
+		seats: sorted
+	};
+	now.members = sorted.filter((seat) => seat.state !== "reserved" && seat.state !== "pending").length;
+}
+// src/lobby.ts
+var Lobby = class extends Target {
+	#muster;
+	#client;
+	#since;
+	#stale = false;
+	#commands = Promise.resolve();
+	#launch;
+	id;
+	state;
+	left = void 0;
+	constructor(muster, client, state) {
+		super();
+		this.#muster = muster;
+		this.#client = client;
+		this.id = state.room;
+		this.state = state;
+		this.#launched();
+	}
+	get status() {
+		return this.state.lobby;
+	}
+	get seats() {
+		return this.state.lobby?.seats ?? [];
+	}
+	get me() {
+		return this.seats.find((seat) => seat.user === this.#muster.user);
+	}
+	get messages() {
+		return this.#muster.messages(this.id).filter((m) => m.body !== void 0);
+	}
+	until(holds) {
+		return new Promise((resolve, reject) => {
+			const done = new AbortController();
+			const look = () => {
+				if (holds(this)) resolve();
+				else if (this.left) reject(new MusterError({
+					name: "LEFT",
+					message: `not in ${this.id}: ${this.left}`
+				}));
+				else return;
+				done.abort();
+			};
+			for (const type of [
+				"change",
+				"messages",
+				"left"
+			]) this.addEventListener(type, look, { signal: done.signal });
+			look();
+		});
+	}
+	move(to) {
+		return this.#do("lobby.seat", { moves: typeof to === "string" ? [{ type: to }] : to });
+	}
+	async setData(data) {
+		await this.#do("lobby.seat", { data });
+		if (data.self !== void 0) this.refresh();
+	}
+	ready(ready = true) {
+		return this.#do("lobby.ready", { ready });
+	}
+	async quit() {
+		await this.#do("room.quit", {}).catch((error) => {
+			if (!this.left) throw error;
+		});
+		this.over("left");
+	}
+	detach() {
+		this.over("detached");
+	}
+	send(body, how) {
+		return this.#muster.send(this.id, body, how);
+	}
+	cast(body, how) {
+		const refused = (error) => error.retryable || this.left || this.#client.error(error);
+		this.#client.session.conn?.call("cast", {
+			room: this.id,
+			body,
+			...how
+		}).catch(refused);
+	}
+	invite(users, how = {}) {
+		return this.#do("lobby.invite", {
+			users,
+			...how
+		});
+	}
+	reserve(users, how = {}) {
+		return this.#do("lobby.reserve", {
+			users,
+			...how
+		});
+	}
+	token() {
+		return once(this.#client.session, "lobby.token", { room: this.id }, {});
+	}
+	start(how = {}) {
+		return this.#do("lobby.start", {
+			term: this.status.term,
+			...how
+		});
+	}
+	kick(user, how = {}) {
+		return this.#do("room.remove", {
+			term: this.status.term,
+			users: [user],
+			...how
+		});
+	}
+	set(change) {
+		return this.#do("room.set", {
+			term: this.status.term,
+			...change
+		});
+	}
+	handOver(user) {
+		return this.#do("lobby.owner", {
+			term: this.status.term,
+			user
+		});
+	}
+	async close() {
+		await this.#do("room.end", {});
+		this.over("closed");
+	}
+	serve(what = {}) {
+		return this.#do("lobby.server", {
+			launch: this.status.launch,
+			...what
+		});
+	}
+	async #do(method, params) {
+		const all = {
+			...params,
+			room: this.id
+		};
+		const done = this.#commands.then(() => once(this.#client.session, method, all, {}));
+		this.#commands = done.catch(() => {});
+		await done;
+	}
+	take(entry, pushed) {
+		this.#since?.push(entry);
+		const { head = 0, role } = this.state;
+		if (entry.offset <= head || this.left) return;
+		const own = entry.members?.find((change) => change.user === this.#muster.user);
+		if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
+		if (entry.ended) return this.over("closed");
+		if (own && !own.seat) return this.over(own.reason ?? "gone");
+		const hole = entry.offset > head + 1 && !pushed;
+		const untold = role !== this.state.role || role === "owner" && entry.changed?.document;
+		if (hole || untold) this.refresh();
+	}
+	refresh() {
+		this.#stale = true;
+		if (!this.#since) this.#fetch();
+	}
+	async #fetch() {
+		try {
+			while (this.#stale && !this.left) {
+				this.#stale = false;
+				this.#since = [];
+				let state = await once(this.#client.session, "room.get", { room: this.id }, {});
+				if (!state.lobby) return this.over("gone");
+				for (const entry of this.#since.sort((a, b) => a.offset - b.offset)) if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
+				if (!this.left) this.#become(state);
+			}
+		} catch (error) {
+			this.refused(asError(error));
+		} finally {
+			this.#since = void 0;
+		}
+	}
+	#become(state, entry) {
+		const before = this.status.went_at;
+		this.state = state;
+		this.emit("change", {
+			state,
+			entry
+		});
+		const { went, went_at } = this.status;
+		if (went && went_at !== before) this.emit("went", { room: went });
+		this.#launched();
+	}
+	#launched() {
+		const { phase, launch } = this.status;
+		if (phase !== "in_game" || launch === this.#launch || !this.me) return;
+		this.#launch = launch;
+		const runs = () => !this.left && this.status.phase === "in_game" && this.status.launch === launch;
+		this.token().then((token) => runs() && this.emit("launch", token), (error) => runs() && this.#client.error(error));
+	}
+	refused({ name, code }) {
+		this.over(name === "EXPIRED" ? "closed" : code ? "gone" : "detached");
+	}
+	over(reason) {
+		if (this.left) return;
+		this.left = reason;
+		this.#client.lobbies.forget(this.id);
+		this.emit("left", { reason });
+	}
+	emit(type, detail) {
+		this.dispatchEvent(new CustomEvent(type, { detail }));
+	}
+};
 // src/claims.ts
 const SESSION_TTL_MS = 3e5;
 const MIN_TTL_MS = 1e4;
@@ -716,98 +1126,6 @@ function watchClock(slept, signal) {
 	}, TICK_MS);
 	signal.addEventListener("abort", () => clearInterval(timer), { once: true });
 }
-// src/tab.ts
-const DUPLICATE_MS = 300;
-function newId() {
-	return Array.from(crypto.getRandomValues(/* @__PURE__ */ new Uint8Array(16)), (b) => b.toString(16).padStart(2, "0")).join("");
-}
-function messageId(ms) {
-	const random = newId();
-	const variant = (parseInt(random.slice(0, 1), 16) & 3 | 8).toString(16);
-	const hex = `${Math.floor(ms).toString(16).padStart(12, "0")}7${random.slice(1, 4)}${variant}${random.slice(4, 19)}`;
-	return [
-		hex.slice(0, 8),
-		hex.slice(8, 12),
-		hex.slice(12, 16),
-		hex.slice(16, 20),
-		hex.slice(20)
-	].join("-");
-}
-const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
-var Tab = class {
-	#store;
-	#channel;
-	#nonce = newId();
-	#asking = false;
-	#taken = false;
-	device;
-	renewed = false;
-	constructor(store) {
-		this.#store = store;
-		this.device = this.get("device") || "";
-	}
-	get(key) {
-		return this.#store.getItem(key);
-	}
-	set(key, value) {
-		if (value) this.#store.setItem(key, value);
-		else this.#store.removeItem(key);
-	}
-	attempt() {
-		const next = Number(this.get("attempt")) + 1;
-		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
-		this.set("attempt", String(n));
-		return n;
-	}
-	is(named) {
-		return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
-	}
-	static beside(named) {
-		return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
-	}
-	renew(device = newId()) {
-		this.renewed = this.device !== "";
-		this.device = device;
-		this.set("device", this.device);
-		this.set("session", "");
-	}
-	async claim() {
-		const free = this.get("free");
-		this.set("free", "");
-		if (!this.device) this.renew();
-		const channel = this.#listen();
-		if (!channel || free || !this.get("session")) return;
-		this.#asking = true;
-		this.#taken = false;
-		channel.postMessage({
-			ask: this.device,
-			nonce: this.#nonce
-		});
-		await new Promise((r) => setTimeout(r, DUPLICATE_MS));
-		this.#asking = false;
-		if (this.#taken) this.renew();
-	}
-	#listen() {
-		this.#channel?.close();
-		let channel;
-		try {
-			channel = this.#channel = new BroadcastChannel("muster.device");
-		} catch {
-			return;
-		}
-		channel.onmessage = ({ data }) => {
-			if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce)) channel.postMessage({ taken: data.nonce });
-			if (data.taken === this.#nonce) this.#taken = true;
-		};
-		channel.unref?.();
-		return channel;
-	}
-	release() {
-		this.#channel?.close();
-		this.#channel = void 0;
-		this.set("free", "1");
-	}
-};
 // src/device.ts
 var Device = class {
 	#named;
@@ -914,28 +1232,166 @@ var Input = class {
 		if (this.#at > conn.inputAt) this.#tell(conn);
 	}
 };
-// src/retry.ts
-const BACKOFF_MS = {
-	min: 200,
-	max: 2e4
+// src/tickets.ts
+var Tickets = class {
+	#client;
+	#known = /* @__PURE__ */ new Map();
+	#clock = 0;
+	constructor(client) {
+		this.#client = client;
+	}
+	async queue(how) {
+		const asked = this.#clock;
+		const ticket = await once(this.#client.session, "queue.join", how, {});
+		if (this.#known.get(ticket.pool)?.ticket.id === ticket.id) this.take(ticket, asked);
+		else this.take(ticket);
+		return ticket;
+	}
+	async mine() {
+		const asked = this.#clock;
+		const mine = await once(this.#client.session, "lobby.mine", {}, {});
+		for (const ticket of mine.tickets ?? []) this.take(ticket, asked);
+		for (const ticket of this.#open()) if (!mine.tickets?.some((t) => t.pool === ticket.pool)) this.take({
+			...ticket,
+			state: "ended"
+		}, asked);
+		return mine;
+	}
+	#open() {
+		return [...this.#known.values()].map((k) => k.ticket).filter((ticket) => ticket.state !== "ended");
+	}
+	take(ticket, asked = this.#clock) {
+		const known = this.#known.get(ticket.pool);
+		if (known && known.at > asked) return;
+		this.#known.set(ticket.pool, {
+			ticket,
+			at: ++this.#clock
+		});
+		if (JSON.stringify(known?.ticket) !== JSON.stringify(ticket)) this.#client.emit("ticket", ticket);
+	}
+	connected() {
+		if (this.#open().length) this.mine().catch((error) => this.#client.error(error));
+	}
+	clear() {
+		this.#known.clear();
+	}
 };
-function backoff(n, retryAfterMs = 0, random = Math.random) {
-	const cap = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 2 ** Math.min(n, 16));
-	return Math.max(retryAfterMs, random() * cap);
-}
-function verdict(code, canRefresh) {
-	if (code === 4510) return "renew";
-	if (code === 4013 && !canRefresh) return "final";
-	return code >= 4500 && code <= 4999 ? "final" : "retry";
-}
-function abortable(promise, signal) {
-	if (!signal) return promise;
-	return new Promise((resolve, reject) => {
-		const aborted = () => reject(signal.reason);
-		signal.addEventListener("abort", aborted, { once: true });
-		promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", aborted));
-	});
-}
+// src/lobbies.ts
+const LINE_MS = 3e3;
+var Lobbies = class {
+	#muster;
+	#client;
+	#lobbies = /* @__PURE__ */ new Map();
+	#lists = /* @__PURE__ */ new Map();
+	#listed = 0;
+	#tickets;
+	constructor(muster, client) {
+		this.#muster = muster;
+		this.#client = client;
+		this.#tickets = new Tickets(client);
+	}
+	async create({ client_id, signal, ...how }) {
+		return this.#hold(await once(this.#client.session, "room.create", how, {
+			client_id,
+			signal
+		}));
+	}
+	async join(to) {
+		const { client_id, signal, onPlace, ...how } = typeof to === "string" ? { room: to } : to;
+		const { session } = this.#client;
+		let state = await once(session, "room.join", how, {
+			client_id,
+			signal
+		});
+		try {
+			while (state.place || state.asking) {
+				onPlace?.(state.place ?? 0);
+				await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
+				const look = state.asking ? once(session, "room.get", { room: state.room }, { signal }) : void 0;
+				state = await (look ?? once(session, "room.join", how, { signal }));
+				if (look && !state.asking && !state.role) throw new MusterError({
+					name: "DECLINED",
+					message: "by the host"
+				});
+			}
+		} catch (error) {
+			if (signal?.aborted) once(session, "room.quit", { room: state.room }, {}).catch(() => {});
+			throw error;
+		}
+		return this.#hold(state);
+	}
+	async attach(room) {
+		return this.#hold(await once(this.#client.session, "room.get", { room }, {}));
+	}
+	mine() {
+		return this.#tickets.mine();
+	}
+	list(query) {
+		return once(this.#client.session, "lobby.list", query, {});
+	}
+	watch(query, show) {
+		const watch = String(++this.#listed);
+		this.#lists.set(watch, {
+			query,
+			show
+		});
+		const { session } = this.#client;
+		if (session.conn) this.#ask(session.conn, watch);
+		return () => {
+			if (this.#lists.delete(watch)) session.conn?.call("lobby.list", {
+				watch,
+				end: true
+			}).catch(() => {});
+		};
+	}
+	#ask(conn, watch) {
+		const list = this.#lists.get(watch);
+		if (!list) return;
+		conn.call("lobby.list", {
+			...list.query,
+			watch
+		}).then((page) => this.#lists.get(watch)?.show(page), (error) => this.#client.wishes.amiss(conn, error, () => this.#ask(conn, watch)));
+	}
+	queue(how) {
+		return this.#tickets.queue(how);
+	}
+	async unqueue(pool) {
+		await once(this.#client.session, "queue.leave", { pool }, {});
+	}
+	#hold(state) {
+		if (!state.lobby) throw new TypeError(`${state.room} is a room without seats`);
+		const lobby = this.#lobbies.get(state.room) ?? new Lobby(this.#muster, this.#client, state);
+		this.#lobbies.set(lobby.id, lobby);
+		const { position } = this.#client.wishes.room(lobby.id) ?? this.#client.wishes.enter(lobby.id, {});
+		if (position && position.offset > (lobby.state.head ?? 0)) lobby.refresh();
+		return lobby;
+	}
+	get(id = "") {
+		return this.#lobbies.get(id);
+	}
+	forget(id) {
+		this.#lobbies.delete(id);
+		this.#client.wishes.leave(id);
+	}
+	clear() {
+		for (const lobby of this.#lobbies.values()) lobby.detach();
+		this.#tickets.clear();
+	}
+	connected(conn) {
+		for (const watch of this.#lists.keys()) this.#ask(conn, watch);
+		this.#tickets.connected();
+	}
+	page({ room, epoch }) {
+		const lobby = this.get(room);
+		if (lobby && lobby.state.epoch !== epoch) lobby.refresh();
+	}
+	push({ messages = [], cast = [], lobbies, ticket }) {
+		for (const entry of messages) this.get(entry.room)?.take(entry, true);
+		for (const one of cast) this.get(one.room)?.emit("cast", one);
+		if (lobbies) this.#lists.get(lobbies.watch ?? "")?.show(lobbies);
+		if (ticket) this.#tickets.take(ticket);
+	}
+};
 // src/outbox.ts
 const ACK = {
 	ms: 1e3,
@@ -1364,30 +1820,6 @@ var Receipts = class {
 		this.#rooms.clear();
 	}
 };
-// src/once.ts
-const OUTBOX_FULL = 127;
-const WITHOUT_ID = ["delete", "append"];
-async function once(session, method, params, { client_id = "", signal }) {
-	let id = "";
-	for (let n = 0, unreadable = 0;; n++) try {
-		signal?.throwIfAborted();
-		while (!session.conn) await session.up();
-		signal?.throwIfAborted();
-		id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
-		return await abortable(session.conn.call(method, WITHOUT_ID.includes(method) ? params : {
-			...params,
-			client_id: id
-		}), signal);
-	} catch (thrown) {
-		const error = asError(thrown);
-		if (error.name === "UNREADABLE") unreadable++;
-		if (!error.retryable || error.code === OUTBOX_FULL || signal?.aborted || unreadable === 3) {
-			if (id && thrown instanceof Error) error.clientId = id;
-			throw thrown;
-		}
-		await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
-	}
-}
 // src/sending.ts
 const KEY = "unsent";
 const STORED = 500;
@@ -2846,6 +3278,7 @@ var Client = class {
 	session;
 	sending;
 	webPush;
+	lobbies;
 	input = new Input(() => this.session.conn);
 	typists = new Typists((event) => this.emit("typing", event));
 	view = new View((event, detail) => {
@@ -2858,22 +3291,33 @@ var Client = class {
 	}));
 	wishes = new Wishes(this.view, {
 		conn: () => this.session.conn,
-		room: (event) => this.emit("room", event),
+		room: (event) => {
+			if (event.error) this.lobbies.get(event.room)?.refused(event.error);
+			this.emit("room", event);
+		},
 		message: (entry) => {
 			this.conversations.said(entry, true);
+			this.lobbies.get(entry.room)?.take(entry, false);
 			if (entry.body !== void 0) this.receipts.got(entry.room, entry.offset);
 			if (!blank(entry)) this.emit("message", entry);
 		},
-		page: (page) => this.receipts.stands(page),
+		page: (page) => {
+			this.receipts.stands(page);
+			this.lobbies.page(page);
+		},
 		unsent: (room, ...of) => this.sending.after({
 			room,
 			user: this.conversations.userOf(room)
 		}, ...of),
-		changed: ({ id, messages }) => this.emit("messages", {
-			room: id,
-			user: this.conversations.userOf(id),
-			messages
-		}),
+		changed: ({ id, messages }) => {
+			this.emit("messages", {
+				room: id,
+				user: this.conversations.userOf(id),
+				messages
+			});
+			const lobby = this.lobbies.get(id);
+			lobby?.emit("messages", lobby.messages);
+		},
 		error: (error) => this.error(error)
 	});
 	conversations;
@@ -2898,6 +3342,7 @@ var Client = class {
 			if (!named) this.claims.clear();
 		});
 		this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url);
+		this.lobbies = new Lobbies(shown, this);
 		this.sending = new Sending(this.session, store, {
 			device: () => this.device.tab.device,
 			show: (place) => this.#show(place),
@@ -3045,6 +3490,7 @@ var Client = class {
 			this.claims.clear();
 			this.receipts.clear();
 			if (this.#shown.user) this.conversations.clear();
+			this.lobbies.clear();
 		}
 		if (!reply.resumed) this.claims.lose();
 		Object.assign(this.#shown, {
@@ -3063,6 +3509,7 @@ var Client = class {
 		this.sending.start(reply.user);
 		this.conversations.connected(conn, reply.conversations);
 		this.webPush.confirm();
+		this.lobbies.connected(conn);
 	}
 	push(conn, push) {
 		if (push.presence) this.view.push(push.presence);
@@ -3082,6 +3529,7 @@ var Client = class {
 		for (const piece of push.append ?? []) this.wishes.log(piece.room)?.piece(piece);
 		for (const room of push.expelled ?? []) this.wishes.again(room);
 		for (const cast of push.cast ?? []) this.emit("cast", cast);
+		this.lobbies.push(push);
 	}
 	#self(self) {
 		if (!self) return;
@@ -3132,8 +3580,6 @@ var Client = class {
 		this.emit("error", asError(error));
 	}
 };
-// src/events.ts
-const Target = EventTarget;
 // src/growing.ts
 const PIECE = 8192;
 async function grow(session, of, pieces) {
@@ -3229,6 +3675,9 @@ var Muster = class extends Target {
 	}
 	get push() {
 		return this.#client.webPush;
+	}
+	get lobbies() {
+		return this.#client.lobbies;
 	}
 	get deviceId() {
 		return this.#client.device.id;
@@ -3505,11 +3954,13 @@ var Muster = class extends Target {
 		return this.#client.session.call(method, params, onPart);
 	}
 };
+exports.Lobby = Lobby;
 exports.Muster = Muster;
 exports.MusterError = MusterError;
 exports.Outbox = Outbox;
 exports.Room = Room;
 exports.View = View;
+exports.applied = applied;
 exports.backoff = backoff;
 exports.compare = compare;
 exports.decode = decode;

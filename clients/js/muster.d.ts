@@ -17,15 +17,19 @@
  */
 export { MusterError };
 export { compare, decode, portions };
+export { Lobby };
 export { Muster };
 export { Outbox, positionIn };
 export { backoff, verdict };
 export { Room };
+export { applied };
 export { messageId };
 export { View };
 export type { Conversation };
 export type { MusterEvent, MusterEvents };
-export type { CreateOptions, MusterOptions, OnceOptions, PublishOptions, SendOptions };
+export type { Lobbies, LobbyQuery };
+export type { LobbyEvents };
+export type { CreateOptions, JoinOptions, MusterOptions, OnceOptions, PublishOptions, SendOptions };
 export type { Delivery, Position, PositionStore };
 export type { Notified, Push, PushOptions, PushState };
 export type { Message };
@@ -46,8 +50,10 @@ declare class MusterError extends Error {
     clientId?: string;
     /** Of {@link Muster#block}: whom this is about. All others are blocked. */
     users?: string[];
-    /** Of CONFLICT: what there is now, as the command would have answered. */
+    /** Of CONFLICT: what there is now, as the command would have answered. FULL and ELSEWHERE say more here, too. */
     data?: unknown;
+    /** Of a join with `others` that is refused: where else there is a seat. */
+    lobbies?: wire.ListedLobby[];
     constructor(e: Partial<wire.Error>);
 }
 /** Splits a text frame into its messages, one JSON object a line; lines that are none are skipped. */
@@ -59,6 +65,82 @@ declare function portions<T>(ids: Iterable<T>, limit?: {
     ids: number;
     bytes: number;
 }): T[][];
+/** What the events of a {@link Lobby} carry in `detail`. */
+interface LobbyEvents {
+    /** {@link Lobby#state} is another one: by an entry of the log, or without one by a new snapshot. */
+    change: {
+        state: wire.RoomState;
+        entry?: wire.RoomMessage | undefined;
+    };
+    /** {@link Lobby#messages} is another list. */
+    messages: readonly Message[];
+    cast: wire.CastPush;
+    /** A game has begun, or was running when this user came: where it is, and what lets this user in. */
+    launch: Answer<"lobby.token">;
+    /** The party has gone to another lobby, where this user has a seat: join that one. */
+    went: {
+        room: string;
+    };
+    /** The last event: see {@link Lobby#left}. */
+    left: {
+        reason: string;
+    };
+}
+type Without<M extends Repeatable, K extends string = never> = Omit<Params<M>, "room" | "client_id" | K>;
+/**
+ * A lobby that is kept up to date, whatever becomes of the connection and of the servers; {@link Muster#lobbies} has
+ * them. Its commands go out in order and are done once: they are repeated until they are answered.
+ */
+declare class Lobby extends Target<LobbyEvents> {
+    #private;
+    readonly id: string;
+    /** All of it. Each change makes another object. */
+    state: wire.RoomState;
+    /**
+     * Why this user is not in it any more: the reason of the server, such as left, kicked, banned, timeout, replaced or
+     * closed; `gone` if that happened while there was no connection; `detached` after {@link Lobby#detach}.
+     */
+    left: string | undefined;
+    /** Phase, code, address and the like. */
+    get status(): Omit<wire.Lobby, "seats">;
+    /** In the order in which they were given. */
+    get seats(): readonly wire.Seat[];
+    /** The seat of this user. A game server has none. */
+    get me(): wire.Seat | undefined;
+    /** The chat, as {@link Muster#messages} has it, without the entries that tell of seats. */
+    get messages(): readonly Message[];
+    /** Resolves as soon as something holds of the lobby; rejects if this user has left it before. */
+    until(holds: (lobby: Lobby) => unknown): Promise<void>;
+    /** Takes a seat of another type, such as a team or `spectator`. The owner moves others, all in one change. */
+    move(to: string | NonNullable<wire.LobbySeat["moves"]>): Promise<void>;
+    /** Changes, by merge patches, what all see of this user's seat (`public`) and what it alone does (`self`). */
+    setData(data: NonNullable<wire.LobbySeat["data"]>): Promise<void>;
+    ready(ready?: boolean): Promise<void>;
+    /** Gives up the seat. */
+    quit(): Promise<void>;
+    /** Stops following the lobby. The seat stays, as long as its grace. */
+    detach(): void;
+    send(body: unknown, how?: SendOptions): Promise<wire.SendReply>;
+    /** As {@link Muster#cast}; what is on its way when this user leaves is no error. */
+    cast(body: unknown, how?: Pick<wire.Cast, "key" | "to">): void;
+    /** Lets users join, and tells them by their outbox. */
+    invite(users: string[], how?: Without<"lobby.invite", "users">): Promise<void>;
+    /** Holds seats for all of them, or for none. */
+    reserve(users: string[], how?: Without<"lobby.reserve", "users">): Promise<void>;
+    /** A new join token for the game that runs. */
+    token(): Promise<Answer<"lobby.token">>;
+    /** Begins the countdown, or the ready check before it; `cancel` ends them. */
+    start(how?: Without<"lobby.start">): Promise<void>;
+    kick(user: string, how?: Without<"room.remove", "users">): Promise<void>;
+    /** Changes `settings`, such as `{ lobby: { locked: true } }`, and the `document`. */
+    set(change: Without<"room.set">): Promise<void>;
+    /** Makes another member the owner. */
+    handOver(user: string): Promise<void>;
+    /** Ends the lobby, for all. */
+    close(): Promise<void>;
+    /** For who runs the game: attaches, publishes `address` and `data`, opens seats, says `end`, or renews the lease. */
+    serve(what?: Without<"lobby.server">): Promise<void>;
+}
 /** One user's presence in this tab. See {@link MusterEvents} for its events. */
 declare class Muster extends Target<MusterEvents> {
     #private;
@@ -76,6 +158,8 @@ declare class Muster extends Target<MusterEvents> {
     get connected(): boolean;
     /** Notifications in this browser, with the option `push`. */
     get push(): Push;
+    /** Lobbies, parties and matchmaking. */
+    get lobbies(): Lobbies;
     get deviceId(): string;
     /**
      * Connects and stays connected. Resolves at the first connection, rejects when the server refuses for good, or three
@@ -347,6 +431,8 @@ declare class Room {
     /** Applies a pushed change; returns what differs, nothing when it is not newer than what is known. */
     apply(push: Omit<wire.RoomPush, "room">): RoomChange | undefined;
 }
+/** How a lobby stands for a user after its next entry. What has not changed is the same object. */
+declare function applied(state: wire.RoomState, entry: wire.RoomMessage, user: string): wire.RoomState;
 /** A UUIDv7 of a time in Unix ms. */
 declare function messageId(ms: number): string;
 /** One user as this session may see it. `state` is `unknown` until the cluster has answered. */
@@ -433,6 +519,8 @@ interface MusterEvents {
     ticks: Ticks & {
         room: string;
     };
+    /** How the wait for a match goes on: see {@link Lobbies#queue}. */
+    ticket: wire.Ticket;
     /** A relation changed, by either side or on another device. */
     contact: Contact;
     /** {@link Push#state} has changed. */
@@ -473,6 +561,34 @@ interface Target<M> extends EventTarget {
     }): void;
 }
 declare const Target: new <M>() => Target<M>;
+/** Which lobbies to list: see LobbyList in docs/protocol.md. */
+type LobbyQuery = Omit<wire.LobbyList, "watch" | "end">;
+/** The ways into lobbies, and those that this client is in. */
+declare class Lobbies {
+    #private;
+    /** Makes a lobby and takes its first seat. Its kind's defaults, or `settings.lobby`, have to make it one. */
+    create({ client_id, signal, ...how }: CreateOptions): Promise<Lobby>;
+    /**
+     * Takes a seat in a lobby, or goes back to one: by its id, which an invite names, too, or by `code`, `friend` or
+     * `quick`. With `wait` it resolves when this user's turn has come, and where one has to ask when the host has agreed;
+     * `signal` gives up.
+     */
+    join(to: string | JoinOptions): Promise<Lobby>;
+    /** Follows a lobby without joining: for its game server, or a user whom the application has seated. */
+    attach(room: string): Promise<Lobby>;
+    /** Where this user has seats that belong to a group, and waits for a match: what to go back to after a start. */
+    mine(): Promise<wire.LobbyMineReply>;
+    /** A page of the listed lobbies of a kind. */
+    list(query: LobbyQuery): Promise<wire.LobbyPage>;
+    /** Shows the first page now and whenever it changes, until the function that it returns is called. */
+    watch(query: LobbyQuery, show: (page: wire.LobbyPage) => void): () => void;
+    /** Waits for a match, alone or with a `party`. The event `ticket` tells all who wait how it goes on. */
+    queue(how: wire.QueueJoin): Promise<wire.Ticket>;
+    /** Waits no longer, or declines a match. */
+    unqueue(pool: string): Promise<void>;
+    /** undefined when this client is not in it */
+    get(id?: string): Lobby | undefined;
+}
 /** What `new Muster` takes. */
 interface MusterOptions {
     /**
@@ -534,6 +650,11 @@ interface SendOptions extends Omit<wire.Send, "room" | "user" | "body" | "client
 }
 /** How a room is made: see RoomCreate in docs/protocol.md. */
 interface CreateOptions extends Omit<wire.RoomCreate, "room" | "client_id">, OnceOptions {
+}
+/** Which lobby to join, and how: see RoomJoin in docs/protocol.md. */
+interface JoinOptions extends Omit<wire.RoomJoin, "client_id">, OnceOptions {
+    /** Told the place in the waiting line now and then: 1 is next, 0 waits for the host. */
+    onPlace?: (place: number) => void;
 }
 /** Whether this browser gets the user's pushes. `denied`: the user has forbidden it, and is not asked again. */
 type PushState = "unsupported" | "denied" | "off" | "on";
@@ -2340,8 +2461,12 @@ interface Socket {
 type Method = Exclude<keyof wire.Command, "id">;
 type Params<M extends Method> = NonNullable<wire.Command[M]>;
 type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
+/** The commands with a client_id, for which the same one is the same thing, and those that may come twice. */
+type Repeatable = "publish" | "send" | "edit" | "room.create" | "react" | RoomMethod | LobbyMethod | (typeof WITHOUT_ID)[number];
+type LobbyMethod = `lobby.${"seat" | "reserve" | "invite" | "ready" | "start" | "owner" | "server"}`;
 /** The commands that change the members of a room, or the room. */
 type RoomMethod = "room.join" | "room.quit" | "room.add" | "room.remove" | "room.mute" | "room.set";
+declare const WITHOUT_ID: readonly ["delete", "append", "room.get", "room.end", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave"];
 /** Where strings are kept, such as localStorage. */
 interface Store {
     getItem(key: string): string | null;

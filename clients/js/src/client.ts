@@ -6,6 +6,7 @@ import { MusterError, asError } from "./error.js";
 import type { MusterEvents } from "./events.js";
 import { compare } from "./frame.js";
 import { Input } from "./input.js";
+import { Lobbies } from "./lobbies.js";
 import { blank } from "./log.js";
 import type { Muster } from "./muster.js";
 import type { MusterOptions } from "./options.js";
@@ -34,6 +35,7 @@ export class Client implements Owner {
   session: Session;
   sending: Sending;
   webPush: Push;
+  lobbies: Lobbies;
   input = new Input(() => this.session.conn);
   typists = new Typists((event) => this.emit("typing", event));
   view = new View((event, detail) => {
@@ -46,16 +48,26 @@ export class Client implements Owner {
   );
   wishes = new Wishes(this.view, {
     conn: () => this.session.conn,
-    room: (event) => this.emit("room", event),
+    room: (event) => {
+      if (event.error) this.lobbies.get(event.room)?.refused(event.error);
+      this.emit("room", event);
+    },
     message: (entry) => {
       this.conversations.said(entry, true);
+      this.lobbies.get(entry.room)?.take(entry, false);
       if (entry.body !== undefined) this.receipts.got(entry.room, entry.offset);
       if (!blank(entry)) this.emit("message", entry);
     },
-    page: (page) => this.receipts.stands(page),
+    page: (page) => {
+      this.receipts.stands(page);
+      this.lobbies.page(page);
+    },
     unsent: (room, ...of) => this.sending.after({ room, user: this.conversations.userOf(room) }, ...of),
-    changed: ({ id, messages }) =>
-      this.emit("messages", { room: id, user: this.conversations.userOf(id), messages }),
+    changed: ({ id, messages }) => {
+      this.emit("messages", { room: id, user: this.conversations.userOf(id), messages });
+      const lobby = this.lobbies.get(id);
+      lobby?.emit("messages", lobby.messages);
+    },
     error: (error) => this.error(error),
   });
   conversations: Conversations;
@@ -81,6 +93,7 @@ export class Client implements Owner {
       if (!named) this.claims.clear(); // they stay with the session, which goes on in a copy of this tab
     });
     this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url);
+    this.lobbies = new Lobbies(shown, this);
     this.sending = new Sending(this.session, store, {
       device: () => this.device.tab.device,
       show: (place) => this.#show(place),
@@ -234,6 +247,7 @@ export class Client implements Owner {
       this.claims.clear();
       this.receipts.clear();
       if (this.#shown.user) this.conversations.clear();
+      this.lobbies.clear();
     }
     if (!reply.resumed) this.claims.lose();
     Object.assign(this.#shown, { user: reply.user, node: reply.node ?? "", resumed: !!reply.resumed });
@@ -248,6 +262,7 @@ export class Client implements Owner {
     this.sending.start(reply.user);
     void this.conversations.connected(conn, reply.conversations);
     this.webPush.confirm();
+    this.lobbies.connected(conn);
   }
 
   push(conn: Conn, push: wire.Push): void {
@@ -268,6 +283,7 @@ export class Client implements Owner {
     for (const piece of push.append ?? []) this.wishes.log(piece.room)?.piece(piece);
     for (const room of push.expelled ?? []) this.wishes.again(room);
     for (const cast of push.cast ?? []) this.emit("cast", cast);
+    this.lobbies.push(push);
   }
 
   #self(self: wire.Self | undefined): void {

@@ -12,8 +12,10 @@ export class MusterError extends Error {
   declare clientId?: string;
   /** Of {@link Muster#block}: whom this is about. All others are blocked. */
   declare users?: string[];
-  /** Of CONFLICT: what there is now, as the command would have answered. */
+  /** Of CONFLICT: what there is now, as the command would have answered. FULL and ELSEWHERE say more here, too. */
   declare data?: unknown;
+  /** Of a join with `others` that is refused: where else there is a seat. */
+  declare lobbies?: wire.ListedLobby[];
 
   constructor(e: Partial<wire.Error>) {
     super(e.message || e.name || "error");
@@ -22,6 +24,7 @@ export class MusterError extends Error {
     this.retryable = e.retryable || false;
     this.retryAfterMs = e.retry_after_ms || 0;
     if (e.data) this.data = e.data;
+    if (e.lobbies) this.lobbies = e.lobbies;
     if (e.users) this.users = e.users;
   }
 }

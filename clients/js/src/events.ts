@@ -37,6 +37,8 @@ export interface MusterEvents {
   cast: wire.CastPush;
   /** The others have got more of a room, or read more. */
   ticks: Ticks & { room: string };
+  /** How the wait for a match goes on: see {@link Lobbies#queue}. */
+  ticket: wire.Ticket;
   /** A relation changed, by either side or on another device. */
   contact: Contact;
   /** {@link Push#state} has changed. */

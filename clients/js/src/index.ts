@@ -17,15 +17,19 @@
  */
 export { MusterError } from "./error.js";
 export { compare, decode, portions } from "./frame.js";
+export { Lobby } from "./lobby.js";
 export { Muster } from "./muster.js";
 export { Outbox, positionIn } from "./outbox.js";
 export { backoff, verdict } from "./retry.js";
 export { Room } from "./room.js";
+export { applied } from "./seats.js";
 export { messageId } from "./tab.js";
 export { View } from "./view.js";
 export type { Conversation } from "./conversations.js";
 export type { MusterEvent, MusterEvents } from "./events.js";
-export type { CreateOptions, MusterOptions, OnceOptions, PublishOptions, SendOptions } from "./options.js";
+export type { Lobbies, LobbyQuery } from "./lobbies.js";
+export type { LobbyEvents } from "./lobby.js";
+export type { CreateOptions, JoinOptions, MusterOptions, OnceOptions, PublishOptions, SendOptions } from "./options.js";
 export type { Delivery, Position, PositionStore } from "./outbox.js";
 export type { Notified, Push, PushOptions, PushState } from "./push.js";
 export type { Message } from "./sending.js";

@@ -5,6 +5,7 @@ import type { Conversation } from "./conversations.js";
 import type { MusterError } from "./error.js";
 import { type MusterEvents, Target } from "./events.js";
 import { grow } from "./growing.js";
+import type { Lobbies } from "./lobbies.js";
 import { type RoomMethod, once } from "./once.js";
 import type { CreateOptions, MusterOptions, PublishOptions, SendOptions } from "./options.js";
 import type { Push } from "./push.js";
@@ -50,6 +51,10 @@ export class Muster extends Target<MusterEvents> {
   /** Notifications in this browser, with the option `push`. */
   get push(): Push {
     return this.#client.webPush;
+  }
+  /** Lobbies, parties and matchmaking. */
+  get lobbies(): Lobbies {
+    return this.#client.lobbies;
   }
   get deviceId(): string {
     return this.#client.device.id;

@@ -8,17 +8,21 @@ import { messageId } from "./tab.js";
 const OUTBOX_FULL = 127;
 
 /** The commands with a client_id, for which the same one is the same thing, and those that may come twice. */
-type Stored = "publish" | "send" | "edit" | "room.create" | "delete" | "react" | "append" | RoomMethod;
+export type Repeatable =
+  | "publish" | "send" | "edit" | "room.create" | "react" | RoomMethod | LobbyMethod | (typeof WITHOUT_ID)[number];
+type LobbyMethod = `lobby.${"seat" | "reserve" | "invite" | "ready" | "start" | "owner" | "server"}`;
 /** The commands that change the members of a room, or the room. */
 export type RoomMethod = "room.join" | "room.quit" | "room.add" | "room.remove" | "room.mute" | "room.set";
-const WITHOUT_ID: Stored[] = ["delete", "append"];
+const WITHOUT_ID = [
+  "delete", "append", "room.get", "room.end", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave",
+] as const;
 
 /**
  * @internal Resolves when the server has stored what a command says. Until then it is sent again and again under one
  * id, on new sockets too. Rejects when the server refuses for a reason that waiting cannot mend, when the client is
  * closed or the signal aborts.
  */
-export async function once<M extends Stored>(
+export async function once<M extends Repeatable>(
   session: Session,
   method: M,
   params: Omit<Params<M>, "client_id">,
@@ -31,10 +35,8 @@ export async function once<M extends Stored>(
       while (!session.conn) await session.up();
       signal?.throwIfAborted();
       id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
-      return await abortable(
-        session.conn.call(method, (WITHOUT_ID.includes(method) ? params : { ...params, client_id: id }) as Params<M>),
-        signal,
-      );
+      const all = WITHOUT_ID.some((m) => m === method) ? params : { ...params, client_id: id };
+      return await abortable(session.conn.call(method, all as Params<M>), signal);
     } catch (thrown) {
       const error = asError(thrown);
       if (error.name === "UNREADABLE") unreadable++; // perhaps for another one that was on the way

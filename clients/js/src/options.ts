@@ -66,3 +66,9 @@ export interface SendOptions extends Omit<wire.Send, "room" | "user" | "body" | 
 
 /** How a room is made: see RoomCreate in docs/protocol.md. */
 export interface CreateOptions extends Omit<wire.RoomCreate, "room" | "client_id">, OnceOptions {}
+
+/** Which lobby to join, and how: see RoomJoin in docs/protocol.md. */
+export interface JoinOptions extends Omit<wire.RoomJoin, "client_id">, OnceOptions {
+  /** Told the place in the waiting line now and then: 1 is next, 0 waits for the host. */
+  onPlace?: (place: number) => void;
+}

@@ -1,0 +1,141 @@
+import type { Client } from "./client.js";
+import type { Conn } from "./conn.js";
+import { MusterError } from "./error.js";
+import { Lobby } from "./lobby.js";
+import type { Muster } from "./muster.js";
+import { once } from "./once.js";
+import type { CreateOptions, JoinOptions } from "./options.js";
+import { abortable } from "./retry.js";
+import { Tickets } from "./tickets.js";
+import type * as wire from "./wire.js";
+
+const LINE_MS = 3_000; // between two looks at a waiting line, whose seat is held for 15 s
+
+/** Which lobbies to list: see LobbyList in docs/protocol.md. */
+export type LobbyQuery = Omit<wire.LobbyList, "watch" | "end">;
+
+/** The ways into lobbies, and those that this client is in. */
+export class Lobbies {
+  #muster: Muster;
+  #client: Client;
+  #lobbies = new Map<string, Lobby>();
+  #lists = new Map<string, { query: LobbyQuery; show(page: wire.LobbyPage): void }>();
+  #listed = 0;
+  #tickets: Tickets;
+
+  /** @internal */
+  constructor(muster: Muster, client: Client) {
+    this.#muster = muster;
+    this.#client = client;
+    this.#tickets = new Tickets(client);
+  }
+
+  /** Makes a lobby and takes its first seat. Its kind's defaults, or `settings.lobby`, have to make it one. */
+  async create({ client_id, signal, ...how }: CreateOptions): Promise<Lobby> {
+    return this.#hold(await once(this.#client.session, "room.create", how, { client_id, signal }));
+  }
+  /**
+   * Takes a seat in a lobby, or goes back to one: by its id, which an invite names, too, or by `code`, `friend` or
+   * `quick`. With `wait` it resolves when this user's turn has come, and where one has to ask when the host has agreed;
+   * `signal` gives up.
+   */
+  async join(to: string | JoinOptions): Promise<Lobby> {
+    const { client_id, signal, onPlace, ...how }: JoinOptions = typeof to === "string" ? { room: to } : to;
+    const { session } = this.#client;
+    let state = await once(session, "room.join", how, { client_id, signal });
+    try {
+      while (state.place || state.asking) {
+        onPlace?.(state.place ?? 0);
+        await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
+        const look = state.asking ? once(session, "room.get", { room: state.room }, { signal }) : undefined;
+        state = await (look ?? once(session, "room.join", how, { signal }));
+        if (look && !state.asking && !state.role) throw new MusterError({ name: "DECLINED", message: "by the host" });
+      }
+    } catch (error) {
+      if (signal?.aborted) once(session, "room.quit", { room: state.room }, {}).catch(() => {}); // it may be gone
+      throw error;
+    }
+    return this.#hold(state);
+  }
+  /** Follows a lobby without joining: for its game server, or a user whom the application has seated. */
+  async attach(room: string): Promise<Lobby> {
+    return this.#hold(await once(this.#client.session, "room.get", { room }, {}));
+  }
+  /** Where this user has seats that belong to a group, and waits for a match: what to go back to after a start. */
+  mine(): Promise<wire.LobbyMineReply> {
+    return this.#tickets.mine();
+  }
+
+  /** A page of the listed lobbies of a kind. */
+  list(query: LobbyQuery): Promise<wire.LobbyPage> {
+    return once(this.#client.session, "lobby.list", query, {});
+  }
+  /** Shows the first page now and whenever it changes, until the function that it returns is called. */
+  watch(query: LobbyQuery, show: (page: wire.LobbyPage) => void): () => void {
+    const watch = String(++this.#listed);
+    this.#lists.set(watch, { query, show });
+    const { session } = this.#client;
+    if (session.conn) this.#ask(session.conn, watch);
+    return () => {
+      if (this.#lists.delete(watch)) session.conn?.call("lobby.list", { watch, end: true }).catch(() => {});
+    };
+  }
+  #ask(conn: Conn, watch: string): void {
+    const list = this.#lists.get(watch);
+    if (!list) return;
+    conn.call("lobby.list", { ...list.query, watch }).then(
+      (page) => this.#lists.get(watch)?.show(page),
+      (error) => this.#client.wishes.amiss(conn, error, () => this.#ask(conn, watch)),
+    );
+  }
+
+  /** Waits for a match, alone or with a `party`. The event `ticket` tells all who wait how it goes on. */
+  queue(how: wire.QueueJoin): Promise<wire.Ticket> {
+    return this.#tickets.queue(how);
+  }
+  /** Waits no longer, or declines a match. */
+  async unqueue(pool: string): Promise<void> {
+    await once(this.#client.session, "queue.leave", { pool }, {});
+  }
+
+  #hold(state: wire.RoomState): Lobby {
+    if (!state.lobby) throw new TypeError(`${state.room} is a room without seats`);
+    const lobby = this.#lobbies.get(state.room) ?? new Lobby(this.#muster, this.#client, state);
+    this.#lobbies.set(lobby.id, lobby);
+    const { position } = this.#client.wishes.room(lobby.id) ?? this.#client.wishes.enter(lobby.id, {});
+    if (position && position.offset > (lobby.state.head ?? 0)) lobby.refresh(); // its log was being read before
+    return lobby;
+  }
+  /** undefined when this client is not in it */
+  get(id = ""): Lobby | undefined {
+    return this.#lobbies.get(id);
+  }
+
+  /** @internal */
+  forget(id: string): void {
+    this.#lobbies.delete(id);
+    this.#client.wishes.leave(id);
+  }
+  /** @internal Another user is connected. */
+  clear(): void {
+    for (const lobby of this.#lobbies.values()) lobby.detach();
+    this.#tickets.clear();
+  }
+  /** @internal */
+  connected(conn: Conn): void {
+    for (const watch of this.#lists.keys()) this.#ask(conn, watch);
+    this.#tickets.connected();
+  }
+  /** @internal Takes a page of a log. One of another epoch may lack what was applied. */
+  page({ room, epoch }: wire.HistoryReply): void {
+    const lobby = this.get(room);
+    if (lobby && lobby.state.epoch !== epoch) lobby.refresh();
+  }
+  /** @internal */
+  push({ messages = [], cast = [], lobbies, ticket }: wire.Push): void {
+    for (const entry of messages) this.get(entry.room)?.take(entry, true);
+    for (const one of cast) this.get(one.room)?.emit("cast", one);
+    if (lobbies) this.#lists.get(lobbies.watch ?? "")?.show(lobbies);
+    if (ticket) this.#tickets.take(ticket);
+  }
+}

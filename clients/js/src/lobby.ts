@@ -1,0 +1,242 @@
+import type { Client } from "./client.js";
+import type { Answer, Params } from "./conn.js";
+import { MusterError, asError } from "./error.js";
+import { Target } from "./events.js";
+import type { Muster } from "./muster.js";
+import { type Repeatable, once } from "./once.js";
+import type { SendOptions } from "./options.js";
+import { applied } from "./seats.js";
+import type { Message } from "./sending.js";
+import type * as wire from "./wire.js";
+
+/** What the events of a {@link Lobby} carry in `detail`. */
+export interface LobbyEvents {
+  /** {@link Lobby#state} is another one: by an entry of the log, or without one by a new snapshot. */
+  change: { state: wire.RoomState; entry?: wire.RoomMessage | undefined };
+  /** {@link Lobby#messages} is another list. */
+  messages: readonly Message[];
+  cast: wire.CastPush;
+  /** A game has begun, or was running when this user came: where it is, and what lets this user in. */
+  launch: Answer<"lobby.token">;
+  /** The party has gone to another lobby, where this user has a seat: join that one. */
+  went: { room: string };
+  /** The last event: see {@link Lobby#left}. */
+  left: { reason: string };
+}
+
+type Without<M extends Repeatable, K extends string = never> = Omit<Params<M>, "room" | "client_id" | K>;
+
+/**
+ * A lobby that is kept up to date, whatever becomes of the connection and of the servers; {@link Muster#lobbies} has
+ * them. Its commands go out in order and are done once: they are repeated until they are answered.
+ */
+export class Lobby extends Target<LobbyEvents> {
+  #muster: Muster;
+  #client: Client;
+  #since: wire.RoomMessage[] | undefined; // while a snapshot is on its way: the entries that have come
+  #stale = false; // that snapshot may be too old already
+  #commands: Promise<unknown> = Promise.resolve();
+  #launch: string | undefined;
+  readonly id: string;
+  /** All of it. Each change makes another object. */
+  state: wire.RoomState;
+  /**
+   * Why this user is not in it any more: the reason of the server, such as left, kicked, banned, timeout, replaced or
+   * closed; `gone` if that happened while there was no connection; `detached` after {@link Lobby#detach}.
+   */
+  left: string | undefined = undefined;
+
+  /** @internal */
+  constructor(muster: Muster, client: Client, state: wire.RoomState) {
+    super();
+    this.#muster = muster;
+    this.#client = client;
+    this.id = state.room;
+    this.state = state;
+    this.#launched();
+  }
+
+  /** Phase, code, address and the like. */
+  get status(): Omit<wire.Lobby, "seats"> {
+    return this.state.lobby as wire.Lobby;
+  }
+  /** In the order in which they were given. */
+  get seats(): readonly wire.Seat[] {
+    return this.state.lobby?.seats ?? [];
+  }
+  /** The seat of this user. A game server has none. */
+  get me(): wire.Seat | undefined {
+    return this.seats.find((seat) => seat.user === this.#muster.user);
+  }
+  /** The chat, as {@link Muster#messages} has it, without the entries that tell of seats. */
+  get messages(): readonly Message[] {
+    return this.#muster.messages(this.id).filter((m) => m.body !== undefined);
+  }
+
+  /** Resolves as soon as something holds of the lobby; rejects if this user has left it before. */
+  until(holds: (lobby: Lobby) => unknown): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const done = new AbortController();
+      const look = () => {
+        if (holds(this)) resolve();
+        else if (this.left) reject(new MusterError({ name: "LEFT", message: `not in ${this.id}: ${this.left}` }));
+        else return;
+        done.abort();
+      };
+      for (const type of ["change", "messages", "left"]) this.addEventListener(type, look, { signal: done.signal });
+      look();
+    });
+  }
+
+  /** Takes a seat of another type, such as a team or `spectator`. The owner moves others, all in one change. */
+  move(to: string | NonNullable<wire.LobbySeat["moves"]>): Promise<void> {
+    return this.#do("lobby.seat", { moves: typeof to === "string" ? [{ type: to }] : to });
+  }
+  /** Changes, by merge patches, what all see of this user's seat (`public`) and what it alone does (`self`). */
+  async setData(data: NonNullable<wire.LobbySeat["data"]>): Promise<void> {
+    await this.#do("lobby.seat", { data });
+    if (data.self !== undefined) this.refresh();
+  }
+  ready(ready = true): Promise<void> {
+    return this.#do("lobby.ready", { ready });
+  }
+  /** Gives up the seat. */
+  async quit(): Promise<void> {
+    await this.#do("room.quit", {}).catch((error) => {
+      if (!this.left) throw error;
+    });
+    this.over("left");
+  }
+  /** Stops following the lobby. The seat stays, as long as its grace. */
+  detach(): void {
+    this.over("detached");
+  }
+  send(body: unknown, how?: SendOptions): Promise<wire.SendReply> {
+    return this.#muster.send(this.id, body, how);
+  }
+  /** As {@link Muster#cast}; what is on its way when this user leaves is no error. */
+  cast(body: unknown, how?: Pick<wire.Cast, "key" | "to">): void {
+    const refused = (error: MusterError) => error.retryable || this.left || this.#client.error(error);
+    this.#client.session.conn?.call("cast", { room: this.id, body, ...how }).catch(refused);
+  }
+  /** Lets users join, and tells them by their outbox. */
+  invite(users: string[], how: Without<"lobby.invite", "users"> = {}): Promise<void> {
+    return this.#do("lobby.invite", { users, ...how });
+  }
+  /** Holds seats for all of them, or for none. */
+  reserve(users: string[], how: Without<"lobby.reserve", "users"> = {}): Promise<void> {
+    return this.#do("lobby.reserve", { users, ...how });
+  }
+  /** A new join token for the game that runs. */
+  token(): Promise<Answer<"lobby.token">> {
+    return once(this.#client.session, "lobby.token", { room: this.id }, {});
+  }
+
+  // For the owner. What is said under one term is refused in the next, however late it arrives.
+
+  /** Begins the countdown, or the ready check before it; `cancel` ends them. */
+  start(how: Without<"lobby.start"> = {}): Promise<void> {
+    return this.#do("lobby.start", { term: this.status.term, ...how });
+  }
+  kick(user: string, how: Without<"room.remove", "users"> = {}): Promise<void> {
+    return this.#do("room.remove", { term: this.status.term, users: [user], ...how });
+  }
+  /** Changes `settings`, such as `{ lobby: { locked: true } }`, and the `document`. */
+  set(change: Without<"room.set">): Promise<void> {
+    return this.#do("room.set", { term: this.status.term, ...change });
+  }
+  /** Makes another member the owner. */
+  handOver(user: string): Promise<void> {
+    return this.#do("lobby.owner", { term: this.status.term, user });
+  }
+  /** Ends the lobby, for all. */
+  async close(): Promise<void> {
+    await this.#do("room.end", {});
+    this.over("closed");
+  }
+  /** For who runs the game: attaches, publishes `address` and `data`, opens seats, says `end`, or renews the lease. */
+  serve(what: Without<"lobby.server"> = {}): Promise<void> {
+    return this.#do("lobby.server", { launch: this.status.launch, ...what });
+  }
+
+  async #do<M extends Repeatable>(method: M, params: Without<M>): Promise<void> {
+    const all = { ...params, room: this.id } as Omit<Params<M>, "client_id">;
+    const done = this.#commands.then(() => once(this.#client.session, method, all, {}));
+    this.#commands = done.catch(() => {});
+    await done;
+  }
+
+  /** @internal Takes an entry: as it is pushed, and in order from the log, which fills holes. */
+  take(entry: wire.RoomMessage, pushed: boolean): void {
+    this.#since?.push(entry);
+    const { head = 0, role } = this.state;
+    if (entry.offset <= head || this.left) return;
+    const own = entry.members?.find((change) => change.user === this.#muster.user);
+    if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
+    if (entry.ended) return this.over("closed");
+    if (own && !own.seat) return this.over(own.reason ?? "gone"); // the log cannot be read any more
+    const hole = entry.offset > head + 1 && !pushed; // the log does not have them any more
+    // no entry tells of the owner's part of the document
+    const untold = role !== this.state.role || (role === "owner" && entry.changed?.document);
+    if (hole || untold) this.refresh();
+  }
+
+  /** @internal Fetches a snapshot. */
+  refresh(): void {
+    this.#stale = true;
+    if (!this.#since) void this.#fetch();
+  }
+  async #fetch(): Promise<void> {
+    try {
+      while (this.#stale && !this.left) {
+        this.#stale = false;
+        this.#since = [];
+        let state = await once(this.#client.session, "room.get", { room: this.id }, {});
+        if (!state.lobby) return this.over("gone");
+        for (const entry of this.#since.sort((a, b) => a.offset - b.offset)) {
+          if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
+        }
+        if (!this.left) this.#become(state);
+      }
+    } catch (error) {
+      this.refused(asError(error));
+    } finally {
+      this.#since = undefined;
+    }
+  }
+
+  #become(state: wire.RoomState, entry?: wire.RoomMessage): void {
+    const before = this.status.went_at;
+    this.state = state;
+    this.emit("change", { state, entry });
+    const { went, went_at } = this.status;
+    if (went && went_at !== before) this.emit("went", { room: went });
+    this.#launched();
+  }
+  #launched(): void {
+    const { phase, launch } = this.status;
+    if (phase !== "in_game" || launch === this.#launch || !this.me) return;
+    this.#launch = launch;
+    const runs = () => !this.left && this.status.phase === "in_game" && this.status.launch === launch;
+    this.token().then(
+      (token) => runs() && this.emit("launch", token),
+      (error) => runs() && this.#client.error(error),
+    );
+  }
+
+  /** @internal The server does not show it to this user any more. */
+  refused({ name, code }: MusterError): void {
+    this.over(name === "EXPIRED" ? "closed" : code ? "gone" : "detached");
+  }
+  /** @internal */
+  over(reason: string): void {
+    if (this.left) return;
+    this.left = reason;
+    this.#client.lobbies.forget(this.id);
+    this.emit("left", { reason });
+  }
+  /** @internal */
+  emit<K extends keyof LobbyEvents>(type: K, detail: LobbyEvents[K]): void {
+    this.dispatchEvent(new CustomEvent(type, { detail }));
+  }
+}

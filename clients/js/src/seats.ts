@@ -1,0 +1,45 @@
+import type * as wire from "./wire.js";
+
+// A snapshot of a lobby and the entries after its head are the next snapshot. clients/testdata/lobby has examples.
+
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+/** A value after a JSON merge patch (RFC 7386). */
+function patched(value: unknown, patch: unknown): unknown {
+  if (!isObject(patch)) return patch;
+  const fields = new Map(Object.entries(isObject(value) ? value : {})); // an object would heed __proto__
+  for (const [key, change] of Object.entries(patch)) {
+    if (change === null) fields.delete(key);
+    else fields.set(key, patched(fields.get(key), change));
+  }
+  return Object.fromEntries(fields);
+}
+
+/** How a lobby stands for a user after its next entry. What has not changed is the same object. */
+export function applied(state: wire.RoomState, entry: wire.RoomMessage, user: string): wire.RoomState {
+  const now = { ...state, head: entry.offset };
+  if (entry.count) now.count = entry.count;
+  if (entry.lobby) now.lobby = { ...entry.lobby, seats: state.lobby?.seats };
+  if (entry.changed) change(now, entry.changed);
+  if (entry.members) reseat(now, entry.members, user);
+  return now;
+}
+
+function change(now: wire.RoomState, { settings, document }: wire.RoomChange): void {
+  now.ver = now.head;
+  if (settings) now.settings = { ...now.settings, ...settings, lobby: { ...now.settings?.lobby, ...settings.lobby } };
+  if (document) now.document = patched(now.document, document) as wire.RoomDocument;
+}
+
+function reseat(now: wire.RoomState, changes: wire.MemberChange[], me: string): void {
+  const seats = new Map(now.lobby?.seats?.map((seat) => [seat.user, seat]));
+  for (const { user, seat, role, muted_until } of changes) {
+    if (seat) seats.set(user, { ...seat, user });
+    else seats.delete(user);
+    if (user === me) Object.assign(now, { role, muted_until });
+  }
+  const sorted = [...seats.values()].sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+  now.lobby = { ...(now.lobby as wire.Lobby), seats: sorted };
+  now.members = sorted.filter((seat) => seat.state !== "reserved" && seat.state !== "pending").length;
+}
