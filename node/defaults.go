@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/edge/demo"
 	"muster/node/config"
 )
 
@@ -37,6 +38,14 @@ func (c *Config) complete() {
 	if len(c.APIKey) == 0 {
 		c.APIKey = []string{rand.Text()}
 	}
+}
+
+// roomDefaults is that setting; with Config.Dev the kinds of the demo come before it.
+func (c *Config) roomDefaults() []string {
+	if c.Dev {
+		return slices.Concat(demo.Kinds, c.RoomDefaults)
+	}
+	return c.RoomDefaults
 }
 
 const anyPort = "127.0.0.1:0"

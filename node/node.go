@@ -228,7 +228,7 @@ func (n *Node) startCore() error {
 	if n.members != nil {
 		cfg.Route, cfg.Alive, cfg.Others = n.members.Route, n.members.Alive, n.members.Others
 	}
-	if cfg.RoomDefaults, err = request.RoomDefaults(n.cfg.RoomDefaults); err != nil {
+	if cfg.RoomDefaults, err = request.RoomDefaults(n.cfg.roomDefaults()); err != nil {
 		return err
 	}
 	if cfg.Pools, err = match.Pools(n.cfg.Pools, cfg.RoomDefaults); err != nil {

@@ -67,7 +67,7 @@ func (b *browser) behind(t *testing.T, w *way) *tab {
 		w.Header().Set("Content-Type", "text/javascript")
 		_, _ = w.Write(js.Source)
 	})
-	pages.Handle("/v1/ws", &httputil.ReverseProxy{
+	pages.Handle("/", &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(&url.URL{Scheme: "http", Host: "edge"})
 			r.Out.Host = r.In.Host

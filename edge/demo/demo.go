@@ -44,13 +44,15 @@ type Options struct {
 	Token func(user string) (token string, err error)
 }
 
-// Handler serves the chat at /, the page about presence at /presence, their assets, the JavaScript client at
-// /muster.js, and POST /demo/token {"user": …} → {"token": …}, which answers only pages of its own origin.
+// Handler serves the chat at /, the page about presence at /presence, /game, /desk, their assets, the JavaScript
+// client at /muster.js, and POST /demo/token {"user": …} → {"token": …}, which answers only pages of its own origin.
 // Everything else is 404. Errors have the body of the HTTP API: {"code", "name", "message"}.
 func Handler(o Options) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /{$}", page("chat.html"))
 	mux.Handle("GET /presence", page("presence.html"))
+	mux.Handle("GET /game", page("game.html"))
+	mux.Handle("GET /desk", page("desk.html"))
 	for _, name := range names() {
 		if mediaType := mediaTypes[path.Ext(name)]; mediaType != "" {
 			mux.Handle("GET /"+name, static(mediaType, file(name)))

@@ -64,6 +64,8 @@ func TestPages(t *testing.T) {
 		"/?as=ann":         "chat.html",
 		"/presence":        "welcome.html",
 		"/presence?as=ann": "presence.html",
+		"/game?as=ann":     "game.html",
+		"/desk?as=ann":     "desk.html",
 	} {
 		if w := serve(httptest.NewRequest("GET", path, nil), nil); !bytes.Equal(w.Body.Bytes(), file(want)) {
 			t.Errorf("GET %s: %d, and not %s", path, w.Code, want)
@@ -102,6 +104,7 @@ func TestScriptsAndPagesAgree(t *testing.T) {
 	ids := regexp.MustCompile(`(?:\$|field|dialog)\("([a-z-]+)"\)`)
 	for page, script := range map[string]string{
 		"welcome.html": "welcome.js", "chat.html": "chat/main.js", "presence.html": "demo.js",
+		"game.html": "game/main.js", "desk.html": "desk/main.js",
 	} {
 		all := string(file(page))
 		for modules, i := []string{script}, 0; i < len(modules); i++ {

@@ -1,0 +1,98 @@
+// The game server: it hears where players want to go, applies the rules and shows all what comes of it.
+// It runs in the owner's tab, or by itself: see docs/examples/game.
+/** @import { Lobby } from "../muster.js" */
+/** @import { Direction, Game } from "./rules.js" */
+import { STEP, TEAMS, faceOff, step } from "./rules.js";
+
+export const FRAME_MS = 66; // a session may send 20 commands a second
+const SAVE_MS = 5_000; // which also renews the lease
+
+/** @typedef {{ referee?: string, left?: number, score?: number[] }} Saved What the lobby keeps of a game. */
+/** @typedef {{ left: number, score: number[], pause: boolean, puck: number[], skaters: Shown[] }} Frame */
+/** @typedef {{ at: number[], team: number, user?: string }} Shown */
+
+/** @param {Lobby} lobby @returns {Saved} */
+export const saved = (lobby) => Object(lobby.status.data);
+/** How long a game of a lobby takes. @param {Lobby} lobby */
+export const secondsOf = (lobby) => Number(Object(lobby.state.document?.public).seconds) || 90;
+
+/** Runs the game of one launch, from its start or from where another referee has left it. */
+export class Referee {
+  /** @type {Map<string | undefined, Direction>} */
+  steering = new Map();
+  #lobby;
+  #user;
+  #show;
+  #game;
+  #launch;
+  #at = { step: performance.now(), frame: 0, save: Number.NEGATIVE_INFINITY };
+  #timer = setInterval(() => this.#tick(), FRAME_MS / 4);
+  #over = new AbortController();
+
+  /** @param {Lobby} lobby @param {string} user its own @param {(frame: Frame) => void} show */
+  constructor(lobby, user, show = () => {}) {
+    this.#lobby = lobby;
+    this.#user = user;
+    this.#show = show;
+    this.#launch = lobby.status.launch;
+    this.#game = faceOff(saved(lobby).left ?? secondsOf(lobby), saved(lobby).score);
+    lobby.addEventListener("cast", ({ detail }) => this.#hear(detail.from, detail.body), { signal: this.#over.signal });
+  }
+
+  stop() {
+    clearInterval(this.#timer);
+    this.#over.abort();
+  }
+
+  /** @param {string | undefined} user @param {unknown} body what a player says may be anything */
+  #hear(user, body) {
+    const part = (/** @type {unknown} */ n) => (typeof n === "number" ? Math.max(-1, Math.min(1, n)) : 0);
+    this.steering.set(user, [part(Object(body).x), part(Object(body).y)]);
+    this.#tick(); // the timers of a hidden tab are slow
+  }
+
+  #tick() {
+    const [now, at, lobby] = [performance.now(), this.#at, this.#lobby];
+    if (lobby.left || lobby.status.launch !== this.#launch) return this.stop();
+    const goals = this.#game.score;
+    for (at.step = Math.max(at.step, now - 2_000); at.step < now && this.#game.left > 0; at.step += STEP * 1000) {
+      this.#game = step(this.#game, (user) => this.steering.get(user) ?? [0, 0]);
+      this.#lineUp();
+    }
+    const { left, score } = this.#game;
+    if (left === 0) return this.#finish();
+    if (score !== goals || now - at.save > SAVE_MS) {
+      at.save = now;
+      lobby.serve({ data: { referee: this.#user, left, score } }).catch(console.warn);
+    }
+    if (now - at.frame < FRAME_MS) return;
+    at.frame = now;
+    const frame = frameOf(this.#game);
+    lobby.cast(frame, { key: "frame" });
+    this.#show(frame);
+  }
+
+  /** A bot plays for who is not there, until it is back. */
+  #lineUp() {
+    for (const [team, type] of TEAMS.entries()) {
+      const seats = this.#lobby.seats.filter((seat) => seat.type === type);
+      for (const [i, skater] of this.#game.skaters.filter((s) => s.team === team).entries()) {
+        skater.user = seats[i]?.state === "taken" ? seats[i].user : undefined;
+      }
+    }
+  }
+
+  #finish() {
+    const [red, blue] = this.#game.score;
+    const news = `${red === blue ? "A draw" : red > blue ? "Red wins" : "Blue wins"}, ${red}:${blue}`;
+    this.stop();
+    this.#lobby.send({ news }).then(() => this.#lobby.serve({ launch: this.#launch, end: true })).catch(console.warn);
+  }
+}
+
+/** A cast has at most 1 KiB. @param {Game} game @returns {Frame} */
+function frameOf({ left, score, pause, puck, skaters }) {
+  const place = (/** @type {{ x: number, y: number }} */ { x, y }) => [x, y].map((n) => Math.round(n * 10) / 10);
+  const shown = skaters.map(({ team, user, ...body }) => ({ at: place(body), team, user }));
+  return { left: Math.ceil(left), score, pause: pause > 0, puck: place(puck), skaters: shown };
+}
