@@ -42,3 +42,39 @@ func (b *browser) testGuide(t *testing.T) {
 	bob.do(chromedp.Navigate(tap))
 	bob.eventually("the room is open", last("ann: later "))
 }
+
+// The backend, the page and the game server of docs/game.md.
+func (b *browser) testGameGuide(t *testing.T) {
+	blocks := blocksOf(t, "../../docs/game.md")
+	// No clock is to end the game on a slow machine.
+	patient := strings.NewReplacer("25_000", "600_000",
+		"countdown_ms=3000", "countdown_ms=0\n  - tug:lobby.lease_ms=300000")
+	for i := range blocks {
+		blocks[i].text = patient.Replace(blocks[i].text)
+	}
+	site := b.at(t, runBlocks(t, blocks).free("127.0.0.1:3000"))
+	ann, bob := site.open(t, "/?as=ann"), site.open(t, "/?as=bob")
+	ann.eventually("its script has run", `!!create.onclick`)
+	ann.push("#create")
+	ann.eventually("a code", `phase.textContent.length === "123456 open".length`)
+	bob.eventually("its script has run", `!!form.onsubmit`)
+	bob.keys("#code", ann.eval(`phase.textContent.slice(0, 6)`)+"\r")
+	bob.push("#quit")
+	ann.push("#quit")
+	ann.push("#quick")
+	bob.push("#list button")
+	bob.eventually("two teams", text("#seats", "ann: left, takenbob: right, taken"))
+	bob.push("#swap")
+	ann.eventually("bob has moved", text("#seats li:last-child", "bob: left, taken"))
+	ann.push("#swap")
+	bob.eventually("ann has moved", text("#seats li:first-child", "ann: right, taken"))
+	ann.push("#ready")
+	bob.push("#ready")
+	bob.eventually("the game", shown("#pull"))
+	bob.do(chromedp.Reload())
+	bob.eventually("back in it, with a token", shown("#pull")+" && !!pull.onclick")
+	bob.push("#pull")
+	ann.eventually("the rope has moved", `rope.value === 9`)
+	bob.run(`for (let n = 0; n < 9; n++) pull.click()`)
+	ann.eventually("the game is over", text("#news", "Left wins")+` && phase.textContent.endsWith("open")`)
+}
