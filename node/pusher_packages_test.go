@@ -38,7 +38,7 @@ func nodeJS(t *testing.T, args ...string) *exec.Cmd {
 
 func portOf(n *node.Node) int { return n.Addr().(*net.TCPAddr).Port }
 
-// runScript runs one of testdata/pusher against so many nodes. app.js there says what the two tell each other.
+// runScript runs one of testdata/pusher against the nodes that begin starts. See app.js there.
 func runScript(t *testing.T, script string, begin func(node.Config) node.Cluster) {
 	run, errors := nodeJS(t, script), new(bytes.Buffer)
 	run.Stderr = errors
@@ -46,7 +46,8 @@ func runScript(t *testing.T, script string, begin func(node.Config) node.Cluster
 	must(0, run.Start())
 	if from.Scan() {
 		cfg := pusherConfig()
-		cfg.PusherWebhook, cfg.PusherWebhookEvents, cfg.GraceSilence = from.Text(), pusher.WebhookEvents, 2*time.Minute
+		cfg.PusherWebhook, cfg.PusherWebhookEvents = from.Text(), pusher.WebhookEvents
+		cfg.GraceSilence, cfg.GraceGone = 2*time.Minute, 2*time.Minute // no grace ends, however busy the machine is
 		nodes := begin(cfg)
 		defer nodes.Stop()
 		var ports []int
@@ -83,6 +84,7 @@ func TestPusherPackages(t *testing.T) {
 }
 
 func TestPusherPackagesOutliveACore(t *testing.T) {
+	t.Parallel() // it waits
 	runScript(t, "failover.js", func(cfg node.Config) node.Cluster {
 		return must(node.StartCluster(t.Context(), 3, cfg))
 	})

@@ -303,14 +303,13 @@ func TestPusherChannelOutlivesItsNode(t *testing.T) {
 		w.WriteHeader(http.StatusInternalServerError)
 	}))
 	t.Cleanup(app.Close)
+	all := "" // one request may have several events
 	hooked := func(event string) {
 		t.Helper()
-		for timeout := time.After(time.Minute); ; {
+		for timeout := time.After(time.Minute); !strings.Contains(all, event); {
 			select {
 			case body := <-heard:
-				if strings.Contains(body, event) {
-					return
-				}
+				all += body
 			case <-timeout:
 				t.Fatalf("no webhook has %s", event)
 			}
