@@ -30,3 +30,33 @@ func TestEmptyLobbyEndsAfterAnOutage(t *testing.T) {
 		}
 	})
 }
+
+// Of two whose edge dies one comes back through another, and nobody hears of that one.
+func TestSeatsOutliveAnEdge(t *testing.T) {
+	onDisk(t, 2, Config{}, func(c *cluster, _ *disk) {
+		e, dying, room := c.edges[0], c.edges[1], "game:a"
+		pass(5 * time.Second)
+		create := &wire.RoomCreate{
+			Members:  []string{"ann", "bob"},
+			Settings: &wire.RoomSettings{Lobby: &wire.LobbySettings{}},
+		}
+		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: create}}))
+		dying.enter("ann", room, 1)
+		dying.enter("bob", room, 2)
+		is := func(head uint64, seats int) {
+			t.Helper()
+			get := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}}}
+			if got := e.replied(e.tell(room, get)).GetRoomGet(); got.Head != head || len(got.Lobby.Seats) != seats {
+				t.Errorf("%v, want %d entries and %d seats", got, head, seats)
+			}
+		}
+		pass(time.Minute)
+		c.pipes[1].Close(true)
+		pass(time.Second)
+		e.enter("ann", room, 3)
+		pass(28 * time.Second)
+		is(2, 2)
+		pass(2 * time.Second)
+		is(3, 1)
+	})
+}

@@ -64,7 +64,7 @@ func (h *hall) step(in *Input) Output {
 		h.awake = *out.Awake
 	}
 	if slices.ContainsFunc(out.Counts, func(c Count) bool { return c >= BrokenCapacity && c <= BrokenOwners }) {
-		h.t.Fatalf("an invariant is broken: %v", out.Counts)
+		h.t.Fatalf("%s, %v: an invariant is broken: %v, %v", in.User, in.Wire, out.Counts, out.Said)
 	}
 	h.letters = append(h.letters, out.Letters...)
 	if stored := h.stored(); stored != nil && !proto.Equal(stored, h.seen) {
@@ -92,18 +92,26 @@ func (h *hall) hear(m *wire.RoomMessage) {
 		}
 	}
 	slices.SortFunc(seats, func(a, b *wire.Seat) int { return cmp.Compare(a.Number, b.Number) })
+	if len(slices.DeleteFunc(slices.Clone(seats), func(s *wire.Seat) bool { return !s.Owner })) > 1 {
+		h.t.Fatalf("two owners: %v", seats)
+	}
 	h.seen = proto.CloneOf(cmp.Or(m.Lobby, h.seen))
 	h.seen.Seats = seats
 }
 
-// gets gives a command that has to end so.
-func (h *hall) gets(code core.Code, user, command string) Output {
+func (h *hall) asks(user, command string) Output {
 	h.t.Helper()
 	c := &wire.Command{}
 	if err := wire.Decode([]byte("{"+command+"}"), c); err != nil {
 		h.t.Fatal(command, err)
 	}
-	out := h.step(&Input{User: user, Backend: user == "", Wire: c})
+	return h.step(&Input{User: user, Backend: user == "", Wire: c})
+}
+
+// gets gives a command that has to end so.
+func (h *hall) gets(code core.Code, user, command string) Output {
+	h.t.Helper()
+	out := h.asks(user, command)
 	if out.Reply.Code != code || code != core.OK && len(out.Puts) > 0 {
 		h.t.Fatalf(
 			"%s, %s: %d %q, %d rows; want %d",

@@ -2,6 +2,8 @@ package chat
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -326,4 +328,58 @@ func TestOwnerIsTheServer(t *testing.T) {
 	h.connects(false, "ann")
 	h.wait(2 * second)
 	h.turns(8*second, "open/server_gone ann~ bob*")
+}
+
+func TestPartyIsBackfilledAsOne(t *testing.T) {
+	h, server := launched(t, ``)
+	join := &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{Party: "party:1"}}}
+	for backfill, want := range []core.Code{core.Locked, core.Locked, core.OK} {
+		h.does(server, fmt.Sprintf(`"lobby.server":{"backfill":%d}`, backfill))
+		if r := h.step(&Input{User: "cid", Wire: join, Party: []Companion{{User: "dan"}}}).Reply; r.Code != want {
+			t.Errorf("two come for %d seats: %v", backfill, r)
+		}
+	}
+}
+
+// Whatever happens in whichever order, the entries are the snapshot, there is at most one owner, and the lobby ends
+// when all have gone. The hall sees to the first two.
+func TestLifeAtRandom(t *testing.T) {
+	users := []string{"ann", "bob", "cid", "dan"}
+	commands := []string{
+		`"room.join":{}`, `"room.join":{}`, `"room.join":{"wait":true}`, `"room.quit":{}`, `"lobby.start":{}`,
+		`"lobby.ready":{"ready":true}`, `"lobby.ready":{"ready":true}`, `"lobby.ready":{}`, `"lobby.start":{"cancel":true}`,
+		`"lobby.owner":{"user":"$"}`, `"lobby.owner":{"successors":["$"]}`, `"room.remove":{"users":["$"]}`,
+		`"room.add":{"users":["$"],"role":"owner"}`, `"room.add":{"users":["$"],"role":"member"}`,
+		`"lobby.reserve":{"users":["$"]}`, `"lobby.seat":{"moves":[{"type":"spectator"}]}`,
+		`"lobby.server":{"address":"a","backfill":1}`, `"lobby.server":{"end":true}`,
+		`"room.set":{"settings":{"lobby":{"owner":"none"}}}`, `"room.set":{"settings":{"lobby":{"owner":"oldest"}}}`,
+	}
+	for seed := range uint64(100) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		one := func(of ...string) string { return of[r.IntN(len(of))] }
+		h := newHall(t, fmt.Sprintf(`"capacity":3,"server":%q,"start":%q,"min_ready":%d`,
+			one("hook", "owner", "none"), one("owner", "ready"), r.IntN(3)))
+		h.around.Hook = true
+		for range 200 {
+			switch n := r.IntN(20); {
+			case n == 0:
+				h.failover(time.Duration(r.IntN(20)) * second)
+			case n < 5:
+				h.connects(n > 1, one(users...))
+			case n < 8:
+				h.wait(time.Duration(r.IntN(8000)) * time.Millisecond)
+			default:
+				command, by := strings.ReplaceAll(one(commands...), "$", one(users...)), one(users...)
+				if n < 12 && !strings.Contains(command, "room.join") {
+					by = ""
+				}
+				h.asks(by, command)
+			}
+		}
+		h.connects(false, users...)
+		h.wait(10 * time.Minute)
+		if h.is("ended"); h.awake {
+			t.Fatalf("seed %d: the lobby stays in the index", seed)
+		}
+	}
 }
