@@ -93,6 +93,9 @@
 // Expiry is an index by minute: a sweep wakes the users concerned, whose cores write what
 // ends, and only then do the rows of the index go.
 //
+// A lobby in which somebody is connected, or whose timer is near, stays in memory and in an index, by which the next
+// leader wakes it and tells it how long the shard had none (awake.go).
+//
 // # Faults
 //
 // A panic is contained to one activation: it is dropped, counted and logged, and the

@@ -55,5 +55,6 @@
 //	rooms.go, sight.go, window.go, sweep.go                    who is in a room, who sees whom, and how all are told
 //	lasting.go, largerooms.go, cast.go, check.go               what rooms that last say, and may be told
 //	conversations.go, followers.go, scatter.go                 who follows them; what asks several shards
+//	joined.go, games.go, package pass                          who joins a lobby enters it; the tokens of games
 //	finding.go, lobbylists.go                                  joins that look for their lobby; lists that are watched
 package edge

@@ -7,6 +7,7 @@
 //
 //	config.go, defaults.go, check.go, check_cluster.go  the settings
 //	node.go, http.go, hooks.go, webpush.go              start and stop, the two listeners, webhooks, Web Push
+//	launch.go                                           lobbies ask for game servers
 //	local.go                                            several nodes in one process
 //	storage.go, membership.go, upgrade.go               the data directory, the way into a cluster, versions
 //	token.go, secrets.go, reread.go                     keys, and those that change meanwhile

@@ -202,6 +202,7 @@ func TestGameServer(t *testing.T) {
 		{l.Token, calls + "/casts?user=ann", `{"body":1}`, http.StatusForbidden},
 		{l.Token, calls + "/members", `{"users":["zoe"]}`, http.StatusForbidden},
 		{l.Token, "/v1/users/ann/status", `{"state":"dnd"}`, http.StatusForbidden},
+		{l.Token, "/v1/users/ann/disconnect", `{}`, http.StatusForbidden},
 		{l.Token, calls + "/reservations", `{"users":["zoe"]}`, http.StatusOK},
 		{l.Token, attach, `{"address":"ws://games.test"}`, http.StatusOK},
 	} {

@@ -347,7 +347,8 @@ func TestLifeAtRandom(t *testing.T) {
 	users := []string{"ann", "bob", "cid", "dan"}
 	commands := []string{
 		`"room.join":{}`, `"room.join":{}`, `"room.join":{"wait":true}`, `"room.quit":{}`, `"lobby.start":{}`,
-		`"lobby.ready":{"ready":true}`, `"lobby.ready":{"ready":true}`, `"lobby.ready":{}`, `"lobby.start":{"cancel":true}`,
+		`"lobby.ready":{"ready":true}`, `"lobby.ready":{"ready":true}`, `"lobby.ready":{}`,
+		`"lobby.start":{"cancel":true}`,
 		`"lobby.owner":{"user":"$"}`, `"lobby.owner":{"successors":["$"]}`, `"room.remove":{"users":["$"]}`,
 		`"room.add":{"users":["$"],"role":"owner"}`, `"room.add":{"users":["$"],"role":"member"}`,
 		`"lobby.reserve":{"users":["$"]}`, `"lobby.seat":{"moves":[{"type":"spectator"}]}`,

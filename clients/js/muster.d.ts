@@ -1368,7 +1368,7 @@ export interface Lobby {
     phase?: string;
     /** When ready, countdown and allocating end. */
     until?: number;
-    /** Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone. */
+    /** Why it is in this phase: started, ready, unready, changed, timeout, cancelled, failed, attached, ended or server_gone. */
     cause?: string;
     /** With unready: the number of the seat by which there were too few. */
     by?: number;
@@ -1399,7 +1399,7 @@ export interface Seat {
     user?: string;
     /** Seats are numbered in the order in which they were given. No number is given twice. */
     number: number;
-    /** taken, or reserved: its user has not joined yet */
+    /** taken; disconnected: no session of its member is in the lobby; reserved: its user has not joined yet; pending: its group has not agreed yet */
     state: string;
     /** When it is freed, unless something happens before; absent: never. */
     until?: number;
@@ -1511,7 +1511,7 @@ export interface QueueRelease {
     pool: string;
     claim: number;
 }
-/** RoomJoin makes this user a member, if the room's settings let it. */
+/** RoomJoin makes this user a member, if the room's settings let it. A session that joins or makes a lobby enters it, too. */
 export interface RoomJoin {
     room?: string;
     /** If given, as for send: it is done once, however late a copy of it comes. */
@@ -2133,7 +2133,7 @@ export interface MemberChange {
     muted_until?: number;
     /** In a lobby: all of its seat from now on; absent: it has none. */
     seat?: Seat;
-    /** Why it has no seat any more: left, kicked, banned, timeout or revoked. */
+    /** Why it has no seat any more: left, kicked, banned, timeout, revoked, replaced, elsewhere or server_gone. */
     reason?: string;
 }
 /** Contact changes the relation to one user, as XMPP's roster does: a contact is someone who may see what is for contacts. */

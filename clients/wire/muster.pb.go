@@ -5755,7 +5755,7 @@ type Lobby struct {
 	Phase string `protobuf:"bytes,30,opt,name=phase,proto3" json:"phase,omitempty"`
 	// When ready, countdown and allocating end.
 	Until uint64 `protobuf:"varint,31,opt,name=until,proto3" json:"until,omitempty"`
-	// Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone.
+	// Why it is in this phase: started, ready, unready, changed, timeout, cancelled, failed, attached, ended or server_gone.
 	Cause string `protobuf:"bytes,32,opt,name=cause,proto3" json:"cause,omitempty"`
 	// With unready: the number of the seat by which there were too few.
 	By uint64 `protobuf:"varint,33,opt,name=by,proto3" json:"by,omitempty"`
@@ -5932,7 +5932,8 @@ type Seat struct {
 	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	// Seats are numbered in the order in which they were given. No number is given twice.
 	Number uint64 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
-	// taken, or reserved: its user has not joined yet
+	// taken; disconnected: no session of its member is in the lobby; reserved: its user has not joined yet; pending: its group has
+	// not agreed yet
 	State string `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	// When it is freed, unless something happens before; absent: never.
 	Until uint64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
@@ -6870,7 +6871,7 @@ func (x *QueueRelease) GetClaim() uint64 {
 	return 0
 }
 
-// RoomJoin makes this user a member, if the room's settings let it.
+// RoomJoin makes this user a member, if the room's settings let it. A session that joins or makes a lobby enters it, too.
 type RoomJoin struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Room  string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
@@ -11108,7 +11109,7 @@ type MemberChange struct {
 	MutedUntil uint64 `protobuf:"varint,3,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
 	// In a lobby: all of its seat from now on; absent: it has none.
 	Seat *Seat `protobuf:"bytes,4,opt,name=seat,proto3" json:"seat,omitempty"`
-	// Why it has no seat any more: left, kicked, banned, timeout or revoked.
+	// Why it has no seat any more: left, kicked, banned, timeout, revoked, replaced, elsewhere or server_gone.
 	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -17,6 +17,7 @@
 //	presence.go, lists.go, rooms.go                who is there
 //	lasting.go, message.go                         rooms that last, in the protocol's own messages
 //	members.go, chat.go, conversations.go          their members; reactions and the like; a user's list
+//	life.go, servers.go                            a lobby's way into its game; what its server may call
 //	acts.go, owned.go, relations.go, contacts.go   what is done for a user
 //	publish.go, outbox.go, webpush.go              messages; the key of Web Push
 //	events.go, stream.go, cursor.go                what happened

@@ -11,5 +11,7 @@
 //
 // Each shard tries its own batch again. What an answer says of the receiver as a whole holds for all shards of a node.
 //
+// Checker and Launcher put single questions: about a message, and for a game server (docs/game-servers.md).
+//
 // Feed (the workers and cursors) and Gate (what holds for a receiver as a whole) serve package webpush, too.
 package hooks

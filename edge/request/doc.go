@@ -11,5 +11,6 @@
 //	publish.go, outbox.go, webpush.go            … of what is for those who are away, …
 //	rooms.go, messages.go, conversations.go      … and of rooms that last
 //	finding.go                                   lists of lobbies; joins by code, friend or quick
+//	life.go                                      their times, owners, ready checks and servers
 //	confined.go, defaults.go                     tokens for some rooms; settings by kind of room
 package request

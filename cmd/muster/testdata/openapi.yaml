@@ -1555,7 +1555,7 @@ components:
           description: How many seats it has.
           type: integer
         cause:
-          description: "Why it is in this phase: started, ready, unready, timeout, cancelled, failed, attached, ended or server_gone."
+          description: "Why it is in this phase: started, ready, unready, changed, timeout, cancelled, failed, attached, ended or server_gone."
           type: string
         code:
           description: 6 letters and digits, if its settings want a code.
@@ -1726,7 +1726,7 @@ components:
           description: Until when it may not write.
           type: integer
         reason:
-          description: "Why it has no seat any more: left, kicked, banned, timeout or revoked."
+          description: "Why it has no seat any more: left, kicked, banned, timeout, revoked, replaced, elsewhere or server_gone."
           type: string
         role:
           description: "member, moderator or owner; absent: no member any more"
@@ -2112,7 +2112,7 @@ components:
           description: Its user is ready to play.
           type: boolean
         state:
-          description: "taken, or reserved: its user has not joined yet"
+          description: "taken; disconnected: no session of its member is in the lobby; reserved: its user has not joined yet; pending: its group has not agreed yet"
           type: string
         successor:
           description: Its place among those whom the owner has named, from 1.
@@ -2799,7 +2799,7 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: RoomJoin makes this user a member, if the room's settings let it.
+              description: RoomJoin makes this user a member, if the room's settings let it. A session that joins or makes a lobby enters it, too.
               properties:
                 build:
                   description: Of the game. A lobby that names another one answers WRONG_BUILD.
@@ -5136,7 +5136,7 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: RoomJoin makes this user a member, if the room's settings let it.
+              description: RoomJoin makes this user a member, if the room's settings let it. A session that joins or makes a lobby enters it, too.
               properties:
                 build:
                   description: Of the game. A lobby that names another one answers WRONG_BUILD.
