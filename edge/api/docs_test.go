@@ -17,7 +17,7 @@ import (
 
 var (
 	block = regexp.MustCompile("(?s)```(sh|json)\n(.*?)```")
-	curl  = regexp.MustCompile(`^curl -s( -X (\w+))? "?\$API([^" ]+)"?( -H "\$AUTH")?( --json '(.*)')?$`)
+	curl  = regexp.MustCompile(`^curl -s( -X (\w+))? "?\$API([^" ]+)"?( -H "\$AUTH")?( --json '(.*)')?( >\S+)?$`)
 )
 
 // Every curl of the guide is a request that works, and the answer printed below it,
