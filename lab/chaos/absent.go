@@ -21,7 +21,7 @@ func (c *campaign) absentBounds() bounds {
 	is := presence.DefaultConfig()
 	earliest := is.GraceNodeLost - is.GraceNodeLost/100 // a server that stood still catches up by letting its clock run so much faster
 	guard := !slices.Contains(c.opt.Serve, "--storm-guard=false")
-	clients := len(c.people) + c.roomsThatLast()*talkRoom
+	clients := len(c.people) + c.roomsThatLast()*talkRoom + c.venues()*venuePlayers
 	if guard && uint64(clients/len(c.top.fronts())) >= is.StormFloor {
 		return bounds{earliest: earliest, latest: detection + is.StormGrace + is.StormRelease}
 	}

@@ -148,12 +148,12 @@ func (c *campaign) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	end, pushed := c.work(work, soft), c.pushes(work, soft)
+	end, pushed, played := c.work(work, soft), c.pushes(work, soft), c.play(work, soft)
 	c.breakThings(ctx)
 	pause(ctx, aftermath) // what comes next is a load of its own, which nothing measured may meet
 	stop()
 	end()
-	c.verdicts = append(append(c.verdicts, c.settle(ctx)), pushed()...)
+	c.verdicts = slices.Concat(c.verdicts, []verdict{c.settle(ctx)}, pushed(), played())
 	if n := len(c.joined); n > 1 {
 		c.verdicts = append(c.verdicts, c.balance(ctx))
 	}

@@ -37,7 +37,7 @@ func (c *campaign) apply(ctx context.Context, i injection, nodes []*node) (err e
 	switch i.fault {
 	case killEdge:
 		err = c.killEdge(ctx, nodes[0], i.hold)
-	case killCore, killMajority, killAll:
+	case killCore, killMajority, killAll, blackout:
 		each(nodes, (*node).kill)
 		pause(ctx, i.hold)
 		err = c.restart(nodes)
@@ -85,7 +85,7 @@ func (c *campaign) apply(ctx context.Context, i injection, nodes []*node) (err e
 		err = c.clonedDisk(ctx, nodes[0])
 	case drainCore:
 		err = c.drain(ctx, nodes[0])
-	case wrongClock:
+	case wrongClock, skewedClock:
 		err = os.WriteFile(nodes[0].clockFile(), []byte(i.off.String()), 0o644)
 		pause(ctx, i.hold)
 		err = errors.Join(err, os.Remove(nodes[0].clockFile()))

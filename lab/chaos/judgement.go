@@ -37,7 +37,7 @@ func (c *campaign) judgement(acks []acknowledged) []verdict {
 	killed := slices.ContainsFunc(c.faults, func(f faultSpan) bool { return f.Fault == killEdge })
 	all := append(c.verdicts, c.load.ledger.verdicts()...)
 	return append(all,
-		ackedSet(c.sends, c.devices, c.steps), streamOrder(c.sends, c.steps), linearizable(c.ops, stale, c.picture),
+		ackedSet(c.sends, c.devices, c.steps), streamOrder(c.sends, c.steps), linearizable(c.ops, stale, c.picture("status")),
 		outboxReads(c.sends, c.steps, c.lookups, stale), fence(acks, c.sends),
 		monotone(c.views), falsely, left, offlineInTime(c.views, c.absences, c.bound.earliest, killed),
 		available(c.probes, link.Shards),
@@ -64,14 +64,16 @@ func (c *campaign) keepViews() {
 	}
 }
 
-// picture keeps the history of a user's status beside the report.
-func (c *campaign) picture(user string, draw func(io.Writer) error) {
-	f, err := os.Create(filepath.Join(c.dir, "status-"+user+".html"))
-	if err == nil {
-		err = errors.Join(draw(f), f.Close())
-	}
-	if err != nil {
-		c.tell(fmt.Sprintf("no picture of the status of %s: %v", user, err))
+// picture keeps the history of a user's status, or of a lobby, beside the report.
+func (c *campaign) picture(of string) func(string, func(io.Writer) error) {
+	return func(name string, draw func(io.Writer) error) {
+		f, err := os.Create(filepath.Join(c.dir, of+"-"+name+".html"))
+		if err == nil {
+			err = errors.Join(draw(f), f.Close())
+		}
+		if err != nil {
+			c.tell(fmt.Sprintf("no picture of the %s of %s: %v", of, name, err))
+		}
 	}
 }
 

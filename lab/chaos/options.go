@@ -40,6 +40,7 @@ type Scenario struct {
 	birth      bool    // a new cluster for each fault, and no load
 	rooms      int     // that last, in which people talk; 0: a few
 	push       bool    // is switched on, and checked
+	lobbies    bool    // have players, and are checked
 }
 
 // Scenarios in the order in which they are documented and run.
@@ -70,6 +71,10 @@ var Scenarios = []Scenario{
 	{Name: "birth", Help: "empty servers become one cluster; one is late, killed or cut off meanwhile", faults: []fault{lateStart, killStarting, cutStarting}, birth: true},
 	{Name: "talk", Help: "1,000 people in 200 rooms that last, while cores and edges are killed, frozen and cut off",
 		faults: []fault{killCore, killEdge, pauseCore, pauseEdge, partition}, rooms: 200, push: true},
+	{Name: "lobby", Help: "players in lobbies, while servers are killed, frozen, cut off, restarted, and clocks wrong",
+		lobbies: true, faults: []fault{
+			killCore, killEdge, pauseCore, pauseEdge, partition, rolling, drainCore, blackout, skewedClock,
+		}},
 	{Name: "random", Help: "any of the above, one after the other"},
 }
 

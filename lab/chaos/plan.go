@@ -14,6 +14,7 @@ const (
 	killCore     fault = "kill core"
 	killMajority fault = "kill majority"
 	killAll      fault = "kill all cores"
+	blackout     fault = "kill all servers"
 	killEdge     fault = "kill edge"
 	pauseCore    fault = "pause core"
 	pauseEdge    fault = "pause edge"
@@ -33,6 +34,7 @@ const (
 	announcement fault = "announcement"
 	doubleStart  fault = "double start"
 	wrongClock   fault = "wrong clock"
+	skewedClock  fault = "skewed clock"
 	olderDisk    fault = "older disk"
 	clonedDisk   fault = "cloned disk"
 	drainCore    fault = "drain and return"
@@ -84,8 +86,10 @@ func (i injection) String() string {
 	if i.hold > 0 {
 		s += fmt.Sprintf(" for %v", i.hold.Round(100*time.Millisecond))
 	}
-	if i.off != 0 {
+	if i.off/day != 0 {
 		s += fmt.Sprintf(", %+d days", i.off/day)
+	} else if i.off != 0 {
+		s += fmt.Sprintf(", %+d s", i.off/time.Second)
 	}
 	if q := i.line; q.rate > 0 {
 		s += fmt.Sprintf(", %.1f Mbit/s", float64(q.rate)/125000)
@@ -111,6 +115,9 @@ var rules = map[fault]rule{
 		return injection{nodes: p.some(p.cores, len(p.cores)/2+1), hold: p.between(time.Second, 8*time.Second)}
 	}},
 	killAll: {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.cores, hold: p.between(0, 5*time.Second)} }},
+	blackout: {cores: 1, edges: 1, pick: func(p *planner) injection {
+		return injection{nodes: p.all, hold: p.between(time.Second, 75*time.Second)}
+	}},
 	killEdge: {edges: 1, pick: func(p *planner) injection {
 		return injection{nodes: p.some(p.edges, 1), hold: p.between(200*time.Millisecond, 15*time.Second)}
 	}},
@@ -146,6 +153,7 @@ var rules = map[fault]rule{
 	logUnread:   {cores: 1, pick: (*planner).one},
 	logClosed:   {cores: 1, pick: (*planner).one},
 	wrongClock:  {cores: 1, pick: (*planner).clock},
+	skewedClock: {cores: 3, pick: (*planner).skew},
 	crowded:     {cores: 1, pick: (*planner).one},
 	olderDisk: {cores: 3, pick: func(p *planner) injection {
 		return injection{nodes: p.some(p.cores, len(p.cores)), hold: p.between(time.Second, 5*time.Second)}
@@ -314,5 +322,12 @@ func (p *planner) clock() injection {
 	if p.rnd.IntN(4) == 0 {
 		i.off = -i.off
 	}
+	return i
+}
+
+// skew sets one clock half a minute ahead or behind, as if nothing kept it right.
+func (p *planner) skew() injection {
+	i := p.one()
+	i.off = time.Duration(2*p.rnd.IntN(2)-1) * 30 * time.Second
 	return i
 }

@@ -128,7 +128,7 @@ func (t *talker) listen(visit context.Context, client *sdk.Client) {
 	for m, err := range client.Room(t.room).Messages(visit, t.read) {
 		if err != nil {
 			if visit.Err() == nil && !unknown(err) {
-				t.failed("reads no more", err)
+				t.l.failed(t.name, "reads no more", err)
 			}
 			return
 		}
@@ -233,12 +233,12 @@ func (t *talker) change(try func(in bool) error) {
 	if err := try(in); err == nil {
 		t.l.ledger.ends(t.room, t.name, in)
 	} else if !errors.Is(err, context.Canceled) {
-		t.failed("cannot come or go", err)
+		t.l.failed(t.name, "cannot come or go", err)
 	}
 }
 
-func (t *talker) failed(what string, err error) {
-	t.l.note(func() { t.l.crashes = append(t.l.crashes, fmt.Sprintf("%v: %s %s: %v", t.l.now(), t.name, what, err)) })
+func (l *load) failed(who, what string, err error) {
+	l.note(func() { l.crashes = append(l.crashes, fmt.Sprintf("%v: %s %s: %v", l.now(), who, what, err)) })
 }
 
 // standing compares, when all is quiet, what servers say of rooms that last with what is known. Each room has its

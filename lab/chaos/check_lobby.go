@@ -1,0 +1,213 @@
+package chaos
+
+import (
+	"fmt"
+	"hash/crc64"
+	"slices"
+	"sync"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// seatBook is what is known of lobbies: what players did, and what they were shown.
+type seatBook struct {
+	mu     sync.Mutex
+	ops    []seatOp
+	blinks []blink
+	states map[lobbyAt]uint64   // a checksum of what was shown at an offset
+	owners map[lobbyAt]string   // of a term
+	lost   map[lobbyAt][]string // who is disconnected by the entry at an offset
+
+	alike, exact, owner, kept, single, list, broken verdict
+}
+
+type lobbyAt struct {
+	lobby string
+	n     uint64
+}
+
+// blink is a short absence of a player, between two offsets of its lobby's log.
+type blink struct {
+	user, lobby string
+	after, upTo uint64
+	from, to    time.Duration
+}
+
+func newSeatBook() *seatBook {
+	return &seatBook{
+		states: map[lobbyAt]uint64{}, owners: map[lobbyAt]string{}, lost: map[lobbyAt][]string{},
+		alike:  verdict{Checker: "lobbies alike", Of: "states that several were shown"},
+		exact:  verdict{Checker: "exact seats", Of: "states"},
+		owner:  verdict{Checker: "one owner", Of: "states"},
+		kept:   verdict{Checker: "kept seats", Of: "looks at a seat"},
+		single: verdict{Checker: "one seat", Of: "second joins, and players in the end"},
+		list:   verdict{Checker: "true list", Of: "rows"},
+		broken: verdict{Checker: "invariants", Of: "readings of the servers' counters"},
+	}
+}
+
+func (b *seatBook) note(f func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	f()
+}
+
+var checksums = crc64.MakeTable(crc64.ISO)
+
+// shown takes a lobby as somebody has it: by a snapshot, or by the entries after one.
+func (b *seatBook) shown(to string, s *wire.RoomState) {
+	text := append(s.Lobby.AppendJSON(nil), s.Document.GetPublic()...)
+	at, sum := lobbyAt{s.Room, s.Head}, crc64.Checksum(text, checksums)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if known, ok := b.states[at]; ok {
+		if b.alike.Examined++; known == sum {
+			return
+		}
+		b.alike.fail("%s at %d is %s to %s, and something else to another", s.Room, s.Head, text, to)
+	}
+	b.states[at] = sum
+	b.countSeats(s)
+	b.countOwners(s)
+}
+
+// countSeats: whatever their state, there are no more than the lobby and each of its types has.
+func (b *seatBook) countSeats(s *wire.RoomState) {
+	b.exact.Examined++
+	if n := len(s.Lobby.Seats); n > lobbySeats {
+		b.exact.fail("%s has %d seats of %d at %d", s.Room, n, lobbySeats, s.Head)
+	}
+	teams := map[string]int{}
+	for _, seat := range s.Lobby.Seats {
+		if teams[seat.Type]++; teams[seat.Type] == teamSeats+1 {
+			b.exact.fail("%s has more than %d seats of the type %q at %d", s.Room, teamSeats, seat.Type, s.Head)
+		}
+	}
+}
+
+// countOwners: a lobby in which somebody is connected has one, and a term has the same all along.
+func (b *seatBook) countOwners(s *wire.RoomState) {
+	b.owner.Examined++
+	var owners []string
+	for _, seat := range s.Lobby.Seats {
+		if seat.Owner {
+			owners = append(owners, seat.User)
+		}
+	}
+	there := slices.ContainsFunc(s.Lobby.Seats, func(seat *wire.Seat) bool { return seat.State == "taken" })
+	term := lobbyAt{s.Room, s.Lobby.Term}
+	switch before := b.owners[term]; {
+	case len(owners) > 1 || len(owners) == 0 && there:
+		b.owner.fail("%s has the owners %v at %d", s.Room, owners, s.Head)
+	case len(owners) == 0:
+	case before != "" && before != owners[0]:
+		b.owner.fail("term %d of %s has the owners %s and %s", term.n, s.Room, before, owners[0])
+	default:
+		b.owners[term] = owners[0]
+	}
+}
+
+// told takes an entry of a lobby's log.
+func (b *seatBook) told(lobby string, m *wire.RoomMessage) {
+	var lost []string
+	for _, c := range m.GetMembers() {
+		if c.Seat.GetState() == "disconnected" {
+			lost = append(lost, c.User)
+		}
+	}
+	if lost != nil {
+		b.note(func() { b.lost[lobbyAt{lobby, m.Offset}] = lost })
+	}
+}
+
+// holds takes the number of the seat that a player has who was given one and has not left; 0: none.
+func (b *seatBook) holds(user, lobby string, given, has uint64, why error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.kept.Examined++; has != given {
+		b.kept.fail("%s stayed in %s, and has lost its seat %d: %v", user, lobby, given, why)
+	}
+}
+
+// sits takes the lobbies in which somebody says that a user has a seat.
+func (b *seatBook) sits(user, says string, in, want []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.single.Examined++; !slices.Equal(in, want) {
+		b.single.fail("%s sits in %v, says %s; it should be %v", user, in, says, want)
+	}
+}
+
+// listing is what the list says of a lobby.
+type listing struct {
+	taken  int
+	public string
+}
+
+// listed takes a whole list, which has all lobbies at any time. Those in want have stopped changing.
+func (b *seatBook) listed(at time.Duration, rows map[string]listing, all []string, want map[string]listing) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.list.Examined += len(rows)
+	if len(rows) > len(all) {
+		b.list.fail("%v: the list has %d lobbies of %d", at, len(rows), len(all))
+	}
+	for _, id := range all {
+		row, ok := rows[id]
+		if is, known := want[id]; !ok {
+			b.list.fail("%v: %s is not in the list", at, id)
+		} else if known && is != row {
+			b.list.fail("%v: the list has %s as %v, and it is %v", at, id, row, is)
+		}
+	}
+}
+
+// counted takes a server's metrics.
+func (b *seatBook) counted(server string, m map[string]float64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if _, knows := m["muster_lobbies_made_total"]; knows {
+		b.broken.Examined++
+	}
+	if n := m["muster_lobby_broken_total"]; n > 0 {
+		b.broken.fail("%s counts %v broken invariants", server, n)
+	}
+}
+
+// unshown is a loss of which nothing may be seen: the promised 2 s, less what the clocks may differ.
+const unshown = 1900 * time.Millisecond
+
+// unseenBlinks: nothing is seen of a short loss, unless a fault has had a part in it.
+func (b *seatBook) unseenBlinks(faults []faultSpan) {
+	calm := 0
+	for _, k := range b.blinks {
+		near := func(f faultSpan) bool { return f.From <= k.to && k.from <= f.Whole+aftermath }
+		if k.to-k.from > unshown || slices.ContainsFunc(faults, near) {
+			continue
+		}
+		calm++
+		for n := k.after + 1; n <= k.upTo; n++ {
+			if slices.Contains(b.lost[lobbyAt{k.lobby, n}], k.user) {
+				b.kept.fail("%s was away for %v, and entry %d of %s shows it", k.user, k.to-k.from, n, k.lobby)
+			}
+		}
+	}
+	b.kept.Note = fmt.Sprintf("%d drop-outs, %d of them short and far from any fault", len(b.blinks), calm)
+}
+
+// verdicts judge in the end, all but linearSeats.
+func (b *seatBook) verdicts(faults []faultSpan) []verdict {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.unseenBlinks(faults)
+	return []verdict{
+		b.alike.done(), b.exact.done(), b.owner.done(), b.kept.done(), b.single.done(), b.list.done(), b.broken.done(),
+	}
+}
+
+// A lobby of the campaign has two teams, and one seat less than they would fill.
+const (
+	lobbySeats = 5
+	teamSeats  = 3
+)
