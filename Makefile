@@ -16,12 +16,13 @@ RAFT   ?= 100000
 KILLS  ?= 200
 FUZZ   ?= 30s
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
+COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 # What the browser client is built, checked and tested with.
 MODULES := clients/js/node_modules/.package-lock.json
 # Pusher's own packages, which are run against a cluster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
-.PHONY: demo build install dist test race sim kill chaos fuzz bench peer realtime soak lint proto docs defects packages ci clean
+.PHONY: demo build install dist test race sim kill chaos fuzz bench peer colyseus realtime soak lint proto docs defects packages ci clean
 
 ## demo: one node, embedded storage, the demo page; prints its address
 demo:
@@ -92,10 +93,16 @@ fuzz:
 bench: build
 	@for s in floor idle connect watch churn slow send offline groups growth across cluster crowd; do $(BIN) bench $$s || exit 1; done
 	@$(MAKE) peer && $(BIN) bench peer
+	@$(MAKE) colyseus && $(BIN) bench lobby
 
 ## peer: builds Centrifugo, which `muster bench peer` measures beside Muster
 peer:
 	GOBIN=$(CURDIR)/bin $(GO) install $(PEER)
+
+## colyseus: installs Colyseus, which `muster bench lobby` measures beside Muster; needs Node 22
+colyseus:
+	npm install --prefix bin/colyseus --no-audit --no-fund --save-exact $(COLYSEUS)
+	cp lab/bench/colyseus.mjs bin/colyseus/
 
 ## realtime: a client that falls silent, with the default ping and grace (46 s)
 realtime:

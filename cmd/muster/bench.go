@@ -35,7 +35,8 @@ the first core; the generator is pinned to the last.
   cluster  what follows the number of core nodes and what does not, with slopes
   peer     watch, connect, idle and churn beside Centrifugo, by turns; ` + "`make peer`" + ` builds it
   room     rooms that last beside channels of Centrifugo with history, by turns
-  crowd    a room of 10,000 occupants over two edges, beside a program that only writes`,
+  crowd    a room of 10,000 occupants over two edges, beside a program that only writes
+  lobby    20,000 players in lobbies (--conns), storms, lists, and beside Colyseus (` + "`make colyseus`)",
 		Args:      cobra.MatchAll(cobra.ExactArgs(1), cobra.OnlyValidArgs),
 		ValidArgs: bench.Scenarios,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -65,13 +66,16 @@ the first core; the generator is pinned to the last.
 	f.DurationVar(&opt.Duration, "duration", 0, "length of each measured run (default: the scenario's own)")
 	f.BoolVar(&opt.Half, "half", false, "at half of the load at which the server is full")
 	f.StringVar(&opt.Only, "law", "", "growth: only this law")
-	f.StringVar(&opt.Part, "part", "", "room: only this one of large, paced, small, connect and pages")
-	f.IntVar(&opt.Cores, "cores", 0, "across: core processes (default 1); cluster: the most of them (default 9)")
-	f.IntVar(&opt.Edges, "edges", 0, "across: edge processes (default 1)")
+	f.StringVar(&opt.Part, "part", "", "only this run. room: large, paced, small, connect, pages;\n"+
+		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers")
+	f.IntVar(&opt.Cores, "cores", 0,
+		"core processes of across (default 1) and lobby (3); cluster: the most of them (9)")
+	f.IntVar(&opt.Edges, "edges", 0, "edge processes of across (default 1) and lobby (2)")
 	f.StringArrayVar(&opt.Serve, "serve", nil, "one more flag for the child server, such as --serve=--gogc=50")
 	f.StringVar(&opt.Peer, "peer", "", "peer: the program of Centrifugo 6 (default: centrifugo beside this program)")
 	f.StringVar(&profile, "generator-profile", "", "write a CPU profile of the generator to this file")
-	cmd.AddCommand(floorServerCommand(), floorWriterCommand(), trioCommand(), populateCommand(), compactCommand())
+	cmd.AddCommand(floorServerCommand(), floorWriterCommand(), trioCommand(), populateCommand(), compactCommand(),
+		playersCommand())
 	return cmd
 }
 

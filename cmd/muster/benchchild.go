@@ -88,3 +88,20 @@ func count(name, text string, least int) (int, error) {
 	}
 	return n, nil
 }
+
+func playersCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "players EDGES SHARE PLAYERS", Hidden: true, Args: cobra.ExactArgs(3),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			share, err := count("SHARE", args[1], 1)
+			if err != nil {
+				return err
+			}
+			n, err := count("PLAYERS", args[2], 1)
+			if err != nil {
+				return err
+			}
+			return fault(bench.Players(cmd.Context(), args[0], share, n, cmd.OutOrStdout()))
+		},
+	}
+}

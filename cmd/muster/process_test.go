@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"encoding/json"
 	"flag"
 	"io"
@@ -260,9 +259,12 @@ func TestWatchPrintsOneLinePerChange(t *testing.T) {
 
 // The benchmark runs against this binary's own server, and its lines can be read.
 func TestBenchRuns(t *testing.T) {
-	cores := map[string]string{"cluster": "4"} // one core joins
-	for _, scenario := range []string{"watch", "churn", "send", "groups", "offline", "across", "cluster", "crowd"} {
-		p := spawn(t, "bench", scenario, "--conns", "100", "--duration", "1s", "--json", "--cores", cmp.Or(cores[scenario], "0"))
+	for _, run := range []string{
+		"watch", "churn", "send", "groups", "offline", "across", "cluster --cores 4", "crowd", // one core joins
+		"lobby --part storm --cores 1 --edges 1",
+	} {
+		args := strings.Fields("bench " + run + " --conns 100 --duration 1s --json")
+		scenario, p := args[1], spawn(t, args...)
 		if code := p.exitWithin(4 * time.Minute); code != 0 {
 			t.Fatalf("%s: exit code %d: %.3000q", scenario, code, p.lines)
 		}

@@ -5,6 +5,7 @@ package bench
 import (
 	"context"
 	"errors"
+	"io"
 )
 
 // Kinds of floor.
@@ -20,3 +21,6 @@ func Run(context.Context, Options) error { return errLinux }
 
 // FloorServer is there on Linux only.
 func FloorServer(string, int, int) error { return errLinux }
+
+// Players is there on Linux only.
+func Players(context.Context, string, int, int, io.Writer) error { return errLinux }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"path/filepath"
 	"strings"
 	"time"
 )
@@ -88,7 +89,11 @@ func (p *processes) launch(role string, gossip int, more ...string) error {
 		}
 		flags = append(flags, name, fmt.Sprint(port))
 	}
-	t, err := launch(p.r.place, p.r.serveArgs(fmt.Sprintf("%s%d", role, len(*list)+1), flags...)...)
+	name := fmt.Sprintf("%s%d", role, len(*list)+1)
+	if role == "core" && p.r.data != "" {
+		flags = append(flags, "--data", filepath.Join(p.r.data, name))
+	}
+	t, err := launch(p.r.place, p.r.serveArgs(name, flags...)...)
 	if err == nil {
 		*list = append(*list, t)
 	}

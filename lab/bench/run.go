@@ -23,6 +23,7 @@ type runner struct {
 	bar     progress.Bar
 	results []*Result
 	load    string // processes that wanted to run in the minute before the call
+	data    string // in which the cores of a cluster keep theirs; "": where it goes with them
 }
 
 // onOneServer is a scenario that is given a server, and a fleet without members.
@@ -38,7 +39,7 @@ func Run(ctx context.Context, opt Options) error {
 		"churn": onOneServer((*runner).churn), "slow": onOneServer((*runner).slow), "growth": (*runner).growth,
 		"send": onOneServer((*runner).send), "offline": (*runner).offline, "groups": (*runner).groups,
 		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
-		"crowd": (*runner).crowd,
+		"crowd": (*runner).crowd, "lobby": (*runner).lobby,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {
