@@ -86,6 +86,9 @@ func (s *step) undecided() bool {
 // claim is take in an exclusive group. No client brings in one who has not asked for it: that would use up its seat, or
 // with switch take it out of its game.
 func (s *step) claim(wants []lobby.Want) Reply {
+	if s.in.Waited && len(wants) > 0 { // one of them may have been kicked meanwhile, or erased
+		return refuse(core.Busy, "the seats were given up before they were taken")
+	}
 	for _, w := range wants {
 		if w.User != s.in.User && !s.in.Backend && s.in.Party == nil && !s.member(w.User).Asking {
 			return refuse(core.Denied, "users join a lobby that has a group by themselves: invite %s", w.User)

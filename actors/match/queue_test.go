@@ -165,6 +165,33 @@ func TestPartyQueuesAsOne(t *testing.T) {
 	w.wantSeats(t, w.ticket("bob").GetRoom(), "ann:reserved:red bob:reserved:red x:reserved:blue y:reserved:blue")
 }
 
+func TestErasedUserIsInNoRow(t *testing.T) {
+	w := pool("max=4")
+	w.tokens["erased"] = `{"erased":1}`
+	w.open(t, "party:p", "ann", "erased")
+	w.open(t, "game:a", "bob")
+	w.want(t, core.OK, "ann", "q", `{"queue.join":{"party":"party:p"}}`)
+	w.queue(t, "x", "y")
+	w.pass(time.Second)
+	room := w.ticket("x").Room
+	w.send("ann", "game:a", `{"room.join":{"party":"party:p"}}`) // and is pending there
+	for _, to := range []name{
+		{chat.SeatsKind, "erased"}, {chat.RoomKind, "party:p"}, {chat.RoomKind, "game:a"}, {chat.RoomKind, room},
+	} {
+		w.step(to, &call{in: chat.Input{From: "erased", Told: &chat.Told{What: &chat.Told_Erased{Erased: true}}}})
+	}
+	w.settle()
+	w.wantSeats(t, "game:a", "bob")
+	w.wantTickets(t, waiting, "x", "y")
+	for _, a := range w.all {
+		for at, value := range a.rows {
+			if strings.Contains(a.id+at.ID+string(value), "erased") {
+				t.Errorf("%v has the row %c %s: %q", a.name, at.Kind, at.ID, value)
+			}
+		}
+	}
+}
+
 func TestMatcherOutside(t *testing.T) {
 	const commit = `{"queue.commit":{"claim":%d,"tickets":[{"id":%d,"type":"blue"},{"id":%d,"type":%q}]}}`
 	w := pool("matcher=outside")
