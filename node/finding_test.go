@@ -112,7 +112,8 @@ func TestPartyFindsALobby(t *testing.T) {
 	const two = `"settings":{"lobby":{"capacity":2,"listed":true,"code":true}}`
 	const quick = `"quick":{"kind":"game","create":{` + two + `}}`
 	made := post("/v1/rooms?user=cid", `{"kind":"game","client_id":"`+newID()+`",`+two+`}`, `"code":"`)
-	post("/v1/rooms?user=ann", `{"room":"party:a","members":["bob"],"settings":{"lobby":{"grace_ms":900000}}}`, "bob")
+	const party = `"settings":{"lobby":{"group":"party","grace_ms":900000}}`
+	post("/v1/rooms?user=ann", `{"room":"party:a","members":["bob"],`+party+`}`, "bob")
 	went := post("/v1/lobbies/join?user=ann", `{"party":"party:a",`+quick+`}`, `"user":"bob"`)
 	post("/v1/lobbies/join?user=bob", `{"code":"`+made.Lobby.Code+`"}`, went.Room)
 	post("/v1/lobbies/join?user=bob", `{"switch":true,"code":"`+made.Lobby.Code+`"}`, `"user":"cid"`)
