@@ -13,6 +13,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ func nextLaunch(t *testing.T, asked chan launch) launch {
 	}
 }
 
-// insists gives a command until its answer is no error, and returns that.
+// insists gives a command until its answer is no error, or says that what it was to end is over.
 func (r *raw) insists(command string) *wire.Reply {
 	r.t.Helper()
 	every := time.NewTicker(100 * time.Millisecond)
@@ -55,7 +56,7 @@ func (r *raw) insists(command string) *wire.Reply {
 		if err := wire.Decode([]byte(line), reply); err != nil || id > 1000 {
 			r.t.Fatal(line, err)
 		}
-		if reply.GetError() == nil {
+		if e := reply.GetError(); e == nil || e.Code == uint32(wire.CodeExpired) {
 			return reply
 		}
 		<-every.C
@@ -136,8 +137,8 @@ func TestLaunchOutlivesItsNode(t *testing.T) {
 	ann, bob := player(t, other, must(other.Token("ann"))), player(t, leader, must(other.Token("bob")))
 	ann.insists(`"room.join":{"room":"game:1"}`)
 	bob.insists(`"room.join":{"room":"game:1"}`)
-	ann.insists(`"lobby.ready":{"room":"game:1","ready":true}`)
-	bob.insists(`"lobby.ready":{"room":"game:1","ready":true}`)
+	ann.insists(`"lobby.ready":{"room":"game:1","ready":true,"client_id":"` + newID() + `"}`)
+	bob.insists(`"lobby.ready":{"room":"game:1","ready":true,"client_id":"` + newID() + `"}`)
 	first := nextLaunch(t, asked)
 	leader.Kill()
 	close(dead)
@@ -159,23 +160,20 @@ func TestLaunchOutlivesItsNode(t *testing.T) {
 		t.Errorf("by the key of before his token says %v: %v", claims, err)
 	}
 	player(t, other, first.Token).insists(`"lobby.server":{"room":"game:1","end":true}`)
-	bob.until(`"cause":"ended"`)
+	awaitAPI(ctx, t, other, "GET", "/v1/rooms/game:1", "", `"cause":"ended"`)
 }
 
 // With --dev a URL is all that a game server needs.
 func TestGameServer(t *testing.T) {
-	asked, answers := make(chan launch, 1000), make(chan int, 2)
-	answers <- http.StatusConflict
-	answers <- http.StatusAccepted
+	asked := make(chan launch, 1000)
+	var first atomic.Value // launch, which is refused however often it comes
 	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var l launch
 		_ = json.NewDecoder(r.Body).Decode(&l)
-		select {
-		case status := <-answers:
-			w.WriteHeader(status)
-			asked <- l
-		default:
+		if first.CompareAndSwap(nil, l.Launch); first.Load() == l.Launch {
+			w.WriteHeader(http.StatusConflict)
 		}
+		asked <- l
 	}))
 	defer hook.Close()
 	n := start(t, node.Config{Dev: true, LaunchHook: hook.URL})
@@ -188,7 +186,10 @@ func TestGameServer(t *testing.T) {
 	ann.until(`"cause":"failed"`)
 	refused := nextLaunch(t, asked)
 	ann.insists(`"lobby.start":` + in + `}`)
-	l := nextLaunch(t, asked)
+	l := refused
+	for l.Launch == refused.Launch {
+		l = nextLaunch(t, asked)
+	}
 
 	calls := "/v1/rooms/" + room
 	attach := "/v1/lobbies/" + room + "/server"
