@@ -124,9 +124,14 @@ func TestDrainShowsNoDeparture(t *testing.T) {
 func TestNoClientIsAGameServer(t *testing.T) {
 	talking(t, func(t *testing.T, w *world) {
 		c := w.dial()
-		c.raw(`{"id":1,"connect":{"token":"$server/1","device_id":"d"}}`)
+		c.raw(`{"id":1,"connect":{"token":"$server/7c5410234b81a8319f6522b131a5b949","device_id":"d"}}`)
 		if got := c.reply(1).GetError(); got.GetCode() != uint32(wire.CodeUnauthorized) {
 			t.Errorf("it is answered %v", got)
+		}
+		c = w.dial()
+		c.raw(`{"id":1,"connect":{"token":"$server/1","device_id":"d"}}`)
+		if got := c.reply(1).GetError(); got != nil {
+			t.Errorf("a user whose id only begins so is answered %v", got)
 		}
 	})
 }

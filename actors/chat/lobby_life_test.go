@@ -311,7 +311,7 @@ func TestWhatAServerMay(t *testing.T) {
 		h.does(server, `"room.remove":{"users":["bob"]}`)
 		h.gets(core.Denied, server, `"room.join":{}`)
 		h.gets(core.Denied, server, `"room.add":{"users":["zoe"]}`)
-		h.gets(core.Ended, wire.ServerUser("another"), `"room.get":{}`)
+		h.gets(core.Ended, wire.ServerUser(strings.Repeat("a", 32)), `"room.get":{}`)
 		h.gets(owners, server, `"room.set":{"settings":{"lobby":{"capacity":2}}}`)
 		h.gets(owners, server, `"room.end":{}`)
 	}

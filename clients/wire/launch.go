@@ -26,5 +26,9 @@ const serverPrefix = "$server/"
 // ServerUser is the user that the game server of a launch connects as.
 func ServerUser(launch string) string { return serverPrefix + launch }
 
-// LaunchOf is the launch whose game server a user is; false: it is none.
-func LaunchOf(user string) (string, bool) { return strings.CutPrefix(user, serverPrefix) }
+// LaunchOf is the launch whose game server a user is; false: it is none. A launch is 32 hex digits, so that no
+// application's user has such an id by chance.
+func LaunchOf(user string) (string, bool) {
+	launch, is := strings.CutPrefix(user, serverPrefix)
+	return launch, is && len(launch) == 32 && strings.Trim(launch, "0123456789abcdef") == ""
+}

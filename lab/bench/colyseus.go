@@ -86,7 +86,8 @@ func (r *runner) rivalTurn(colyseus bool, tables int) (used [3]float64, err erro
 	changes, err3 := h.flow("changes", d, evenly(n, d, func(ctx context.Context, i int) error {
 		return players[i%tables*4+i/tables%4](ctx, fmt.Sprint(string(mark), i))
 	}))
-	for begin := time.Now(); heard.Load() < int64(4*n) && time.Since(begin) < lobbyPatience && h.sleep(time.Millisecond); {
+	begin := time.Now()
+	for heard.Load() < int64(4*n) && time.Since(begin) < lobbyPatience && h.sleep(time.Millisecond) {
 	}
 	if err = cmp.Or(err1, err2, err3); err == nil && heard.Load() != int64(4*n) {
 		err = fmt.Errorf("%d changes were told %d times", n, heard.Load())

@@ -38,14 +38,19 @@ func (h *hall) arrivals() error {
 	for _, rate := range []int{h.r.scaled(333), h.r.scaled(5 * 333)} {
 		res := newResult("lobby", fmt.Sprintf("%d players a second come and quick-join", rate))
 		joins, resumes := newTimes(), newTimes()
-		c, err := h.flow(res.Run, h.r.duration(5*time.Second), stream{float64(rate), func(ctx context.Context, i int) error {
-			c, err := h.dial(sdk.Options{}, nil)
-			if err == nil {
-				defer joins.since(time.Now())
-				_, err = c.JoinLobby(ctx, quickly(fmt.Sprint(i%modes)))
-			}
-			return err
-		}}, stream{resuming, func(ctx context.Context, i int) error { return back[i%resuming].resume(ctx, resumes) }})
+		c, err := h.flow(
+			res.Run,
+			h.r.duration(5*time.Second),
+			stream{float64(rate), func(ctx context.Context, i int) error {
+				c, err := h.dial(sdk.Options{}, nil)
+				if err == nil {
+					defer joins.since(time.Now())
+					_, err = c.JoinLobby(ctx, quickly(fmt.Sprint(i%modes)))
+				}
+				return err
+			}},
+			stream{resuming, func(ctx context.Context, i int) error { return back[i%resuming].resume(ctx, resumes) }},
+		)
 		err = errors.Join(err, joins.put(res, "join"), resumes.put(res, "resume"))
 		c.put(res)
 		res.atMost("S1", "join_p99_ms", 300, 1000)

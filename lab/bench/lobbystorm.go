@@ -180,7 +180,8 @@ func exact(seats []*wire.Seat, told map[string]bool, capacity int) error {
 		}
 	}
 	if len(told) != capacity || len(seats) != capacity {
-		return fmt.Errorf("of %d seats %d are taken, and %d were told that they have one", capacity, len(seats), len(told))
+		return fmt.Errorf("of %d seats %d are taken, and %d were told that they have one",
+			capacity, len(seats), len(told))
 	}
 	return nil
 }
@@ -244,7 +245,8 @@ func (l *openLists) open() (rooms []string, _ error) {
 	return rooms, l.run(len(l.shown), time.Duration(len(l.shown))*time.Millisecond/4, func(i int) {
 		q := latestOf(fmt.Sprint(i%modes), 10)
 		q.Watch = fmt.Sprint(i)
-		l.must(l.members[i/listsEach], &wire.Command{Method: &wire.Command_LobbyList{LobbyList: q}}, func(*wire.Reply) {})
+		watch := &wire.Command{Method: &wire.Command_LobbyList{LobbyList: q}}
+		l.must(l.members[i/listsEach], watch, func(*wire.Reply) {})
 	}, nil)
 }
 

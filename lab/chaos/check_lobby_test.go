@@ -95,7 +95,8 @@ func TestLobbyCheckers(t *testing.T) {
 func TestLinearSeats(t *testing.T) {
 	const ann, bob crew = 1, 2
 	at := func(s time.Duration, verb seatVerb, who crew, r roster) seatOp {
-		return seatOp{lobby: lobbyOne, verb: verb, who: who, roster: r, call: s * time.Second, back: (s + 1) * time.Second}
+		at := s * time.Second
+		return seatOp{lobby: lobbyOne, verb: verb, who: who, roster: r, call: at, back: at + time.Second}
 	}
 	begun := []seatOp{at(0, joins, ann, roster{}), at(10, writes, ann, roster{text: "a"})}
 	for name, test := range map[string]struct {
