@@ -427,7 +427,7 @@ var Lobby = class extends Target {
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
 		const hole = entry.offset > head + 1 && !pushed;
 		const untold = role !== this.state.role || role === "owner" && entry.changed?.document;
-		if (hole || untold) this.refresh();
+		if (hole || untold || entry.erased) this.refresh();
 	}
 	refresh() {
 		this.#stale = true;

@@ -178,7 +178,7 @@ export class Lobby extends Target<LobbyEvents> {
     const hole = entry.offset > head + 1 && !pushed; // the log does not have them any more
     // no entry tells of the owner's part of the document
     const untold = role !== this.state.role || (role === "owner" && entry.changed?.document);
-    if (hole || untold) this.refresh();
+    if (hole || untold || entry.erased) this.refresh();
   }
 
   /** @internal Fetches a snapshot. */

@@ -122,6 +122,15 @@ test("after a restore the lobby is what the server has", async () => {
   assert.equal(users(lobby), "alice");
 });
 
+test("a seat that an erasure has taken out of the log does not stay", async () => {
+  const { table, socket, lobby } = await seated();
+  socket.say(table.comes("bob"));
+  table.users.pop();
+  socket.say(table.add({ erased: true }));
+  await reply(socket, "room.get", table.state);
+  assert.equal(users(lobby), "alice");
+});
+
 test("who becomes the owner gets the owner's part of the document", async () => {
   const { table, socket, lobby } = await seated();
   socket.say(table.add({ members: [{ user: "alice", role: "owner", seat: seat(1, { owner: true }) }] }));
