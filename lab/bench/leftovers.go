@@ -66,13 +66,13 @@ func briefly(ctx context.Context, owner, guest *sdk.Client) error {
 // forgotten waits until the cores have forgotten as many lobbies as they have made, and have no actor of theirs.
 func (h *hall) forgotten(res *Result) error {
 	for begin := time.Now(); h.sleep(5 * time.Second); {
-		made, err1 := h.counter("muster_lobbies_made_total")
-		gone, err2 := h.counter("muster_lobbies_forgotten_total")
-		actors, err3 := h.counter("muster_core_own_resident")
 		h.r.bar.Show("lobbies are forgotten", time.Since(begin).Seconds(), forgetPatience.Seconds())
-		if err := errors.Join(err1, err2, err3); err != nil {
+		m, err := h.counters()
+		if err != nil {
 			return err
 		}
+		made, gone := m["muster_lobbies_made_total"], m["muster_lobbies_forgotten_total"]
+		actors := m["muster_core_own_resident"]
 		if gone < made {
 			res.set("forgotten_after_s", time.Since(begin).Seconds()+5)
 		}

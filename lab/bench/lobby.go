@@ -11,6 +11,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+
+	"muster/lab/metrics"
 )
 
 // lobbyParts are the runs of `bench lobby`, each on a cluster of its own.
@@ -79,21 +81,24 @@ func (r *runner) inCluster(part func(*hall) error) (err error) {
 
 // done ends a run: it has failed if a player has, or if a server has counted a broken invariant.
 func (h *hall) done(res *Result, err error) error {
-	broken, unread := h.counter("muster_lobby_broken_total")
-	if broken > 0 {
+	m, unread := h.counters()
+	if broken := metrics.Broken(m); broken > 0 {
 		unread = fmt.Errorf("the servers count %v broken invariants", broken)
 	}
 	return h.r.done(res, cmp.Or(context.Cause(h.ctx), err, unread))
 }
 
-// counter is the sum of a metric over the cores.
-func (h *hall) counter(name string) (sum float64, _ error) {
+// counters are the sums of the cores' metrics.
+func (h *hall) counters() (map[string]float64, error) {
+	sums := map[string]float64{}
 	for _, t := range h.procs.cores {
 		m, err := t.metrics()
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
-		sum += m[name]
+		for name, n := range m {
+			sums[name] += n
+		}
 	}
-	return sum, nil
+	return sums, nil
 }

@@ -78,7 +78,9 @@ func (h *hall) model() error {
 		others = append(others, t)
 	}
 	res := newResult("lobby", fmt.Sprintf("%d players by the model", n))
+	begin := time.Now()
 	s, err := h.newShare(0, n/shares)
+	res.set("seated_per_s", float64(n/shares)/time.Since(begin).Seconds())
 	if err == nil {
 		err = s.measure(res, others)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/clients/wire"
+	"muster/lab/metrics"
 )
 
 // seatBook is what is known of lobbies: what players did, and what they were shown.
@@ -170,7 +171,7 @@ func (b *seatBook) counted(server string, m map[string]float64) {
 	if _, knows := m["muster_lobbies_made_total"]; knows {
 		b.broken.Examined++
 	}
-	if n := m["muster_lobby_broken_total"]; n > 0 {
+	if n := metrics.Broken(m); n > 0 {
 		b.broken.fail("%s counts %v broken invariants", server, n)
 	}
 }

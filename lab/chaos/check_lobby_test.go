@@ -82,6 +82,9 @@ func TestLobbyCheckers(t *testing.T) {
 		{"true list", func(b *seatBook) { b.listed(0, nil, oneLobby, nil) }},
 		{"true list", func(b *seatBook) { b.listed(0, twoSit, nil, nil) }},
 		{"true list", func(b *seatBook) { b.listed(0, map[string]listing{lobbyOne: {taken: 1}}, oneLobby, twoSit) }},
+		{"invariants", func(b *seatBook) {
+			b.counted("c1", map[string]float64{"muster_core_listed_without_lobby_total": 1})
+		}},
 		{"invariants", func(b *seatBook) { b.counted("c1", map[string]float64{"muster_lobby_broken_total": 1}) }},
 	} {
 		b := played()

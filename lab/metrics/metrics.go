@@ -27,3 +27,8 @@ func Sums(r io.Reader) (map[string]float64, error) {
 		}
 	}
 }
+
+// Broken is how often, by its sums, a server has found an invariant of lobbies broken.
+func Broken(sums map[string]float64) float64 {
+	return sums["muster_lobby_broken_total"] + sums["muster_core_listed_without_lobby_total"]
+}
