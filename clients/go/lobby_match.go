@@ -54,15 +54,18 @@ func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
 			told.put(p.Ticket)
 		}
 	})()
+	var joined *Lobby
 	for t, err := c.ticket(ctx, pool); ; {
 		switch {
 		case err != nil:
 			return nil, err
+		case joined != nil && (t.GetState() != "matched" || t.Room != joined.id):
+			return joined, nil // not before: the next Queue would be given the old ticket
 		case t == nil || t.State == "ended":
 			return nil, &NoMatch{t.GetReason()}
-		case t.State == "matched":
-			if l, err := c.joinMatch(ctx, t.Room); l != nil || err != nil {
-				return l, err
+		case t.State == "matched" && joined == nil:
+			if joined, err = c.joinMatch(ctx, t.Room); err != nil {
+				return nil, err
 			}
 		}
 		if t, err = told.next(ctx, c, nil, time.After(askEvery)); t == nil && err == nil {

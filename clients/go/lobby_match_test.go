@@ -32,6 +32,12 @@ func TestMatchWaitsOnWhenSomebodyDoesNotCome(t *testing.T) {
 			}
 			p.push(`"ticket":%s`, matched)
 			p.asked("room.join", `"room.join":`+strings.Replace(seated, `"capacity":4`, `"match":{"complete":true}`, 1))
+			select {
+			case err := <-ended:
+				t.Fatalf("it returns while the ticket lives: %v", err)
+			default:
+			}
+			p.push(`"ticket":{"pool":"duel","state":"ended","reason":"joined"}`)
 			if synctest.Wait(); <-ended != nil {
 				t.Error("no match")
 			}
