@@ -329,7 +329,11 @@ var Lobby = class extends Target {
 		});
 	}
 	move(to) {
-		return this.#do("lobby.seat", { moves: typeof to === "string" ? [{ type: to }] : to });
+		const what = typeof to === "string" ? { moves: [{ type: to }] } : {
+			moves: to,
+			term: this.status.term
+		};
+		return this.#do("lobby.seat", what);
 	}
 	async setData(data) {
 		await this.#do("lobby.seat", { data });
@@ -425,7 +429,7 @@ var Lobby = class extends Target {
 		if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
 		if (entry.ended) return this.over("closed");
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
-		const hole = entry.offset > head + 1 && !pushed;
+		const hole = entry.erased || entry.offset > head + 1 && !pushed;
 		const untold = role !== this.state.role || role === "owner" && entry.changed?.document;
 		if (hole || untold || entry.erased) this.refresh();
 	}

@@ -387,7 +387,11 @@ var Lobby = class extends Target {
 	}
 	/** Takes a seat of another type, such as a team or `spectator`. The owner moves others, all in one change. */
 	move(to) {
-		return this.#do("lobby.seat", { moves: typeof to === "string" ? [{ type: to }] : to });
+		const what = typeof to === "string" ? { moves: [{ type: to }] } : {
+			moves: to,
+			term: this.status.term
+		};
+		return this.#do("lobby.seat", what);
 	}
 	/** Changes, by merge patches, what all see of this user's seat (`public`) and what it alone does (`self`). */
 	async setData(data) {
@@ -496,7 +500,7 @@ var Lobby = class extends Target {
 		if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
 		if (entry.ended) return this.over("closed");
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
-		const hole = entry.offset > head + 1 && !pushed;
+		const hole = entry.erased || entry.offset > head + 1 && !pushed;
 		const untold = role !== this.state.role || role === "owner" && entry.changed?.document;
 		if (hole || untold || entry.erased) this.refresh();
 	}

@@ -144,10 +144,13 @@ func (b *browser) testFourPlayers(t *testing.T) {
 	tell(dan, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Key: "ArrowUp", Code: "ArrowUp"})
 	all("dan skates to the upper edge", skater("dan", "at[1] < 6"))
 
-	ann.push("#stop")
-	all("the lobby is open again", phase("open")+" && "+everybody)
-	ann.push(`[data-kick="dan"]`)
-	dan.eventually("is told", text("#fault", "The host has removed you.")+" && "+shown("#home"))
+	ann.push("#quit")
+	cat.eventually("the next owner's tab goes on with the game",
+		`page.lobby.status.data?.referee === "dan" && `+skater("cat", "true")+" && "+not(skater("ann", "true")))
+	dan.push("#stop")
+	cat.eventually("the lobby is open again", phase("open"))
+	dan.push(`[data-kick="cat"]`)
+	cat.eventually("is told", text("#fault", "The host has removed you.")+" && "+shown("#home"))
 }
 
 func (b *browser) testGameServer(t *testing.T) {

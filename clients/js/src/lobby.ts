@@ -90,7 +90,8 @@ export class Lobby extends Target<LobbyEvents> {
 
   /** Takes a seat of another type, such as a team or `spectator`. The owner moves others, all in one change. */
   move(to: string | NonNullable<wire.LobbySeat["moves"]>): Promise<void> {
-    return this.#do("lobby.seat", { moves: typeof to === "string" ? [{ type: to }] : to });
+    const what = typeof to === "string" ? { moves: [{ type: to }] } : { moves: to, term: this.status.term };
+    return this.#do("lobby.seat", what);
   }
   /** Changes, by merge patches, what all see of this user's seat (`public`) and what it alone does (`self`). */
   async setData(data: NonNullable<wire.LobbySeat["data"]>): Promise<void> {
@@ -175,7 +176,7 @@ export class Lobby extends Target<LobbyEvents> {
     if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
     if (entry.ended) return this.over("closed");
     if (own && !own.seat) return this.over(own.reason ?? "gone"); // the log cannot be read any more
-    const hole = entry.offset > head + 1 && !pushed; // the log does not have them any more
+    const hole = entry.erased || (entry.offset > head + 1 && !pushed); // what the log does not have any more
     // no entry tells of the owner's part of the document
     const untold = role !== this.state.role || (role === "owner" && entry.changed?.document);
     if (hole || untold || entry.erased) this.refresh();

@@ -113,6 +113,14 @@ test("where the log does not reach back to the snapshot another one is fetched, 
   assert.equal(users(lobby), table.users.join());
 });
 
+test("an entry that has lost the change of an erased user leaves no seat behind", async () => {
+  const { table, socket, lobby } = await seated((t) => t.comes("bob"));
+  socket.say(table.add({ erased: true }));
+  table.users.pop();
+  await reply(socket, "room.get", table.state);
+  assert.equal(users(lobby), "alice");
+});
+
 test("after a restore the lobby is what the server has", async () => {
   let { socket, lobby } = await seated((t) => t.comes("bob"));
   const restored = Object.assign(new Table(), { epoch: "0000000000000002", began: 1 });
