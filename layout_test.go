@@ -231,8 +231,10 @@ func refuse(dir, imp string, r rule) string {
 }
 
 func pure(dir string) bool {
-	return strings.HasPrefix(dir, "actors/directory") ||
-		dir == "actors/core" || dir == "actors/presence" || dir == "actors/room" || dir == "edge/request"
+	return slices.Contains([]string{
+		"actors/core", "actors/presence", "actors/room", "actors/chat", "actors/lobby", "actors/directory",
+		"actors/directory/query", "actors/match", "edge/request",
+	}, dir)
 }
 
 // What a pure core may not import. time stands for its types alone: see TestCoresArePure.
