@@ -55,12 +55,14 @@ func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
 		}
 	})()
 	var joined *Lobby
-	for t, err := c.ticket(ctx, pool); ; {
+	t, err := c.ticket(ctx, pool)
+	for first := true; ; first = false {
 		switch {
 		case err != nil:
 			return nil, err
 		case joined != nil && (t.GetState() != "matched" || t.Room != joined.id):
 			return joined, nil // not before: the next Queue would be given the old ticket
+		case t == nil && first: // the user's shard hears of a ticket a moment after Queue is answered
 		case t == nil || t.State == "ended":
 			return nil, &NoMatch{t.GetReason()}
 		case t.State == "matched" && joined == nil:
