@@ -83,7 +83,7 @@ func newWorldOn(t testing.TB, core actors.Config, change ...func(*edge.Config)) 
 	t.Helper()
 	rows := &actorstest.Memory{}
 	core.Name, core.Store = "n1", rows
-	cfg := edge.Config{Node: "n1", Auth: tokens{}}
+	cfg := edge.Config{Node: "n1", Auth: tokens{}, Hubs: 2} // also on one processor: races between hubs are looked for
 	for _, f := range change {
 		f(&cfg)
 	}
