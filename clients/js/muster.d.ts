@@ -1437,7 +1437,7 @@ export interface OwnSeat {
 export interface QueueJoin {
     /** One of those that the server was given. */
     pool: string;
-    /** A lobby that this user owns: its members are matched as one. */
+    /** A lobby with a group that this user owns: its members are matched as one. */
     party?: string;
     /** Texts and numbers by name; at most 1 KiB. A client gives only those that the pool lets it; all others are its token's. */
     attributes?: unknown;
@@ -1526,7 +1526,7 @@ export interface RoomJoin {
     data?: MemberData;
     /** Give up another seat in the lobby's group for this one, once it is taken. Else such a seat is ELSEWHERE. */
     switch?: boolean;
-    /** A lobby that this user owns: all of its members get seats, or none. */
+    /** A lobby with a group that this user owns: all of its members get seats, or none. */
     party?: string;
     /** Instead of room: the code of a lobby, as somebody has typed it. */
     code?: string;

@@ -6254,7 +6254,7 @@ type QueueJoin struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// One of those that the server was given.
 	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
-	// A lobby that this user owns: its members are matched as one.
+	// A lobby with a group that this user owns: its members are matched as one.
 	Party string `protobuf:"bytes,2,opt,name=party,proto3" json:"party,omitempty"`
 	// Texts and numbers by name; at most 1 KiB. A client gives only those that the pool lets it; all others are its token's.
 	Attributes string `protobuf:"bytes,3,opt,name=attributes,proto3" json:"attributes,omitempty"`
@@ -6888,7 +6888,7 @@ type RoomJoin struct {
 	Data *MemberData `protobuf:"bytes,23,opt,name=data,proto3" json:"data,omitempty"`
 	// Give up another seat in the lobby's group for this one, once it is taken. Else such a seat is ELSEWHERE.
 	Switch bool `protobuf:"varint,60,opt,name=switch,proto3" json:"switch,omitempty"`
-	// A lobby that this user owns: all of its members get seats, or none.
+	// A lobby with a group that this user owns: all of its members get seats, or none.
 	Party string `protobuf:"bytes,61,opt,name=party,proto3" json:"party,omitempty"`
 	// Instead of room: the code of a lobby, as somebody has typed it.
 	Code string `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`

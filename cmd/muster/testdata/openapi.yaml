@@ -2876,7 +2876,7 @@ paths:
                       type: string
                   type: object
                 party:
-                  description: "A lobby that this user owns: all of its members get seats, or none."
+                  description: "A lobby with a group that this user owns: all of its members get seats, or none."
                   type: string
                 quick:
                   additionalProperties: false
@@ -4100,7 +4100,7 @@ paths:
                 attributes:
                   description: Texts and numbers by name; at most 1 KiB. A client gives only those that the pool lets it; all others are its token's.
                 party:
-                  description: "A lobby that this user owns: its members are matched as one."
+                  description: "A lobby with a group that this user owns: its members are matched as one."
                   type: string
                 regions:
                   description: Whole milliseconds to the regions of the pool, such as {"eu":35}.
@@ -5213,7 +5213,7 @@ paths:
                       type: string
                   type: object
                 party:
-                  description: "A lobby that this user owns: all of its members get seats, or none."
+                  description: "A lobby with a group that this user owns: all of its members get seats, or none."
                   type: string
                 quick:
                   additionalProperties: false
