@@ -62,8 +62,11 @@ func (r *runner) lobby() error {
 // generatorGC has the players' garbage collected seldom: its pauses would count as the server's.
 const generatorGC = 400
 
-// inCluster runs a part on new processes.
+// inCluster runs a part on new processes. They have all processors: what is measured is how long players wait, and on
+// one processor that is how long five servers wait for each other.
 func (r *runner) inCluster(part func(*hall) error) (err error) {
+	r.place.everywhere = true
+	defer func() { r.place.everywhere = false }()
 	if r.data, err = os.MkdirTemp("", "muster-bench-"); err != nil {
 		return err
 	}

@@ -12,9 +12,11 @@ import (
 	"math"
 	"net/netip"
 	"os"
+	"os/signal"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -49,8 +51,13 @@ type share struct {
 	solo    chan *sdk.Client // who can ask for a match
 	changes [modes]changeLog
 	shown   map[*member]int // the latest change in an open list
+	measures
+}
 
-	join, change, listed, watched, matched *times
+type measures struct{ join, change, listed, watched, matched *times }
+
+func newMeasures() measures {
+	return measures{newTimes(), newTimes(), newTimes(), newTimes(), newTimes()}
 }
 
 // modelTable is a lobby. The first player is its owner; the last, if that is another, comes and goes.
@@ -95,9 +102,21 @@ func (h *hall) model() error {
 	return h.done(res, err)
 }
 
+// begins has the other shares begin to play, when all sit.
+const begins = syscall.SIGUSR1
+
+// measure leaves out the first seconds: no game has all its players sit down at once.
 func (s *share) measure(res *Result, others []*target) error {
+	for _, t := range others {
+		_ = t.child.Process.Signal(begins) // one that has ended says why
+	}
+	d := s.hall.r.duration(time.Minute)
+	if _, err := s.run(d / 10); err != nil {
+		return err
+	}
+	s.measures = newMeasures()
 	before := cpuOf(others)
-	c, err := s.run(s.hall.r.duration(time.Minute))
+	c, err := s.run(d)
 	c.generator += cpuOf(others) - before
 	for _, t := range others {
 		if said := t.log.last(); strings.Contains(said, " | ") { // more than that it is ready
@@ -112,7 +131,8 @@ func (s *share) measure(res *Result, others []*target) error {
 	return err
 }
 
-// Players is a process with one more share of the model's players. It says when they sit, and plays until ctx ends.
+// Players is a process with one more share of the model's players. It says when they sit, and plays from the signal
+// begins until ctx ends.
 func Players(ctx context.Context, edges string, number, players int, out io.Writer) error {
 	t := &target{path: "/v1/ws"}
 	for addr := range strings.SplitSeq(edges, ",") {
@@ -127,7 +147,10 @@ func Players(ctx context.Context, edges string, number, players int, out io.Writ
 	h := (&runner{ctx: ctx, opt: Options{Key: childKey}}).newHall(t)
 	s, err := h.newShare(number, players)
 	if err == nil {
+		playing, stop := signal.NotifyContext(ctx, begins)
+		defer stop()
 		fmt.Fprintf(out, "ready listen=%v\n", t.edges[0])
+		s.e.until(time.Hour, func() bool { return playing.Err() != nil })
 	}
 	for err == nil {
 		_, err = s.run(time.Minute)
@@ -140,7 +163,7 @@ func (h *hall) newShare(number, players int) (s *share, err error) {
 	solos := max(players/100, 4)
 	s = &share{
 		hall: h, number: number, players: players, solo: make(chan *sdk.Client, solos), shown: map[*member]int{},
-		join: newTimes(), change: newTimes(), listed: newTimes(), watched: newTimes(), matched: newTimes(),
+		measures: newMeasures(),
 	}
 	h.users.Store(int64(number) * 2 * shareMost)
 	if s.callers, err = h.newCallers(max(players-solos, 2*modes)); err != nil {

@@ -113,6 +113,13 @@ type placement struct {
 	everywhere        bool        // start on all of them
 }
 
+func (p placement) String() string {
+	if p.everywhere {
+		return fmt.Sprintf("children on all %d cores; generator on core %d", p.all.Count(), p.generator)
+	}
+	return fmt.Sprintf("child on core %d; generator on core %d", p.server, p.generator)
+}
+
 // place pins this process to the last core.
 func place() (placement, error) {
 	first, last := cores()

@@ -75,7 +75,7 @@ func (r *runner) done(result *Result, err error) error {
 		result.Error = err.Error()
 	}
 	if r.opt.URL == "" {
-		result.Notes["server"] = fmt.Sprintf("child on core %d; generator on core %d", r.place.server, r.place.generator)
+		result.Notes["server"] = r.place.String()
 		result.Notes["raised"] = strings.Join(append(raised, r.opt.Serve...), " ")
 	}
 	result.Notes["load"] = r.load
