@@ -65,8 +65,9 @@ var rules = map[string]rule{
 	"cluster/gossip":    {thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"}},
 	"cluster/bootstrap": {},
 	"cluster/injected":  {},
+	"node/nonblock":     {},
 	"cluster/stream": {
-		module:     []string{"cluster"},
+		module:     []string{"cluster", "node/nonblock"},
 		thirdParty: []string{"google.golang.org/grpc", "google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb", "golang.org/x/time/rate"},
 	},
 	"cluster/meta": {
@@ -97,7 +98,10 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},
 	"edge": {
-		module: []string{"node/config", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire", "clients/js"},
+		module: []string{
+			"node/config", "node/nonblock", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire",
+			"clients/js",
+		},
 		thirdParty: []string{
 			"github.com/coder/websocket", "github.com/golang-jwt/jwt", "github.com/MicahParks/",
 			"github.com/prometheus/client_golang", "github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",

@@ -15,6 +15,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/netpoll"
+	"muster/node/nonblock"
 )
 
 // The buffers that the WebSocket library gets: most commands fit in the one, and any control frame in the
@@ -149,7 +150,7 @@ func (h *hijacked) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	s := h.s
 	s.edge.boundWrites(conn)
 	s.nc = netpoll.Conn{Conn: conn}
-	s.out.raw = rawConn(conn)
+	s.out.raw = nonblock.Of(conn)
 	// The library takes over what the reader holds and resets it to read from the conn.
 	early, _ := brw.Reader.Peek(brw.Reader.Buffered())
 	h.early = len(early) > 0

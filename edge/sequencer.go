@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"syscall"
+
+	"muster/node/nonblock"
 )
 
 // Bounds of what waits for one socket above the kernel's buffer.
@@ -67,7 +69,7 @@ func (o *sequencer) put(b []byte, shared bool, now int64) verdict {
 		n := 0
 		if o.raw != nil {
 			var err error
-			n, err = writeNow(o.raw, b)
+			n, err = nonblock.WriteNow(o.raw, b)
 			if err != nil {
 				o.broken = true
 				return refused

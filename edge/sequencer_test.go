@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"muster/clients/wire"
+
+	"muster/node/nonblock"
 )
 
 func clientOver(dial func() (net.Conn, error)) *http.Client {
@@ -47,7 +49,7 @@ func TestFramesNeverInterleave(t *testing.T) {
 	server.SetWriteBuffer(4 << 10)
 	s := &socket{edge: &Edge{}}
 	s.nc.Conn = server
-	s.out.owner, s.out.raw = s, rawConn(server)
+	s.out.owner, s.out.raw = s, nonblock.Of(server)
 	const writers, each = 8, 120
 	var wg sync.WaitGroup
 	for w := range writers {

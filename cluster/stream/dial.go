@@ -66,7 +66,7 @@ func (n *Net) client(addr string, dialled func(net.Conn)) (*grpc.ClientConn, err
 		if err != nil {
 			return nil, err
 		}
-		c = &counted{c, &n.sent}
+		c = count(c, &n.sent)
 		dialled(c)
 		return c, nil
 	}

@@ -3,6 +3,9 @@ package stream
 import (
 	"net"
 	"sync/atomic"
+	"syscall"
+
+	"muster/node/nonblock"
 )
 
 // Sent counts the bytes written to the port's connections, TLS included.
@@ -11,11 +14,25 @@ func (n *Net) Sent() uint64 { return n.sent.Load() }
 // counted is a connection that counts what is written to it.
 type counted struct {
 	net.Conn
+	raw  syscall.RawConn // nil: it has none
 	sent *atomic.Uint64
 }
 
-func (c *counted) Write(b []byte) (int, error) {
-	n, err := c.Conn.Write(b)
+func count(c net.Conn, sent *atomic.Uint64) net.Conn { return &counted{c, nonblock.Of(c), sent} }
+
+func (c *counted) Read(b []byte) (int, error) {
+	if c.raw == nil {
+		return c.Conn.Read(b)
+	}
+	return nonblock.Read(c.raw, b)
+}
+
+func (c *counted) Write(b []byte) (n int, err error) {
+	if c.raw == nil {
+		n, err = c.Conn.Write(b)
+	} else {
+		n, err = nonblock.Write(c.raw, b)
+	}
 	c.sent.Add(uint64(max(n, 0)))
 	return n, err
 }
@@ -31,5 +48,5 @@ func (l counting) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &counted{c, l.sent}, nil
+	return count(c, l.sent), nil
 }

@@ -6,6 +6,9 @@ import (
 	"os"
 	"sync"
 	"syscall"
+	"unsafe"
+
+	"muster/node/nonblock"
 )
 
 const (
@@ -58,9 +61,9 @@ func (p *Poller) Close() error {
 // Add registers c. ok is false, and nothing is registered, if c has no descriptor that
 // tells of its data. Closing c removes it; call Remove before, so that its handler is let go.
 func (p *Poller) Add(c net.Conn, h Handler) (ok bool, err error) {
-	raw, err := rawConn(c)
+	raw := rawConn(c)
 	if raw == nil {
-		return false, err
+		return false, nil
 	}
 	var failed error
 	err = raw.Control(func(fd uintptr) {
@@ -75,7 +78,7 @@ func (p *Poller) Add(c net.Conn, h Handler) (ok bool, err error) {
 
 // Remove forgets c. It must be called before c is closed.
 func (p *Poller) Remove(c net.Conn) {
-	raw, _ := rawConn(c)
+	raw := rawConn(c)
 	if raw == nil {
 		return
 	}
@@ -108,8 +111,10 @@ func (p *Poller) loop() {
 	var events [batch]syscall.EpollEvent
 	n := 0
 	wait := func(fd uintptr) bool {
-		n, _ = syscall.EpollWait(int(fd), events[:], 0)
-		return n > 0
+		// It does not wait, so the scheduler need not know: see package nonblock.
+		got, _, errno := syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, fd, uintptr(unsafe.Pointer(&events)), batch, 0, 0, 0)
+		n = int(got)
+		return errno == 0 && n > 0
 	}
 	for p.raw.Read(wait) == nil {
 		p.mu.RLock()
@@ -123,28 +128,22 @@ func (p *Poller) loop() {
 }
 
 // rawConn is nil if c does not read straight from a descriptor.
-func rawConn(c net.Conn) (syscall.RawConn, error) {
+func rawConn(c net.Conn) syscall.RawConn {
 	if w, ok := c.(*Conn); ok {
 		c = w.Conn
 	}
-	switch c := c.(type) {
-	case *net.TCPConn:
-		return c.SyscallConn()
-	case *net.UnixConn:
-		return c.SyscallConn()
-	}
-	return nil, nil
+	return nonblock.Of(c)
 }
 
 // pending reports whether a read would return at once: with data, the end or an error.
 func (c *Conn) pending() bool {
-	raw, err := rawConn(c)
-	if raw == nil || err != nil {
+	raw := rawConn(c)
+	if raw == nil {
 		return true
 	}
 	var b [1]byte
 	blocked := false
-	err = raw.Control(func(fd uintptr) {
+	err := raw.Control(func(fd uintptr) {
 		_, _, err := syscall.Recvfrom(int(fd), b[:], syscall.MSG_PEEK|syscall.MSG_DONTWAIT)
 		blocked = err == syscall.EAGAIN
 	})

@@ -3,6 +3,8 @@ package netpoll
 import (
 	"net"
 	"sync/atomic"
+
+	"muster/node/nonblock"
 )
 
 // Conn is a net.Conn that remembers whether its last read left the kernel's buffer empty.
@@ -13,8 +15,12 @@ type Conn struct {
 }
 
 // Read reads as the wrapped conn does.
-func (c *Conn) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
+func (c *Conn) Read(b []byte) (n int, err error) {
+	if raw := nonblock.Of(c.Conn); raw != nil {
+		n, err = nonblock.Read(raw, b)
+	} else {
+		n, err = c.Conn.Read(b)
+	}
 	c.full = n == len(b)
 	return n, err
 }

@@ -1,0 +1,21 @@
+//go:build !unix
+
+package nonblock
+
+import (
+	"errors"
+	"net"
+	"syscall"
+)
+
+// Of is nil on this system, so nothing else is called.
+func Of(net.Conn) syscall.RawConn { return nil }
+
+// Read is not supported.
+func Read(syscall.RawConn, []byte) (int, error) { return 0, errors.ErrUnsupported }
+
+// Write is not supported.
+func Write(syscall.RawConn, []byte) (int, error) { return 0, errors.ErrUnsupported }
+
+// WriteNow is not supported.
+func WriteNow(syscall.RawConn, []byte) (int, error) { return 0, errors.ErrUnsupported }
