@@ -6,6 +6,7 @@ import (
 	"log"
 	"log/slog"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -194,6 +195,14 @@ func (g *Gossip) Members() []Member {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.table.members()
+}
+
+// Any reports that something is true of one of the Members, without a copy of them.
+func (g *Gossip) Any(is func(Member) bool) bool {
+	g.mu.Lock()
+	all := g.table.sorted
+	g.mu.Unlock()
+	return slices.ContainsFunc(all, is)
 }
 
 // Status says what became of a process.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 )
@@ -48,10 +49,11 @@ type goneMember struct {
 
 // table is what memberlist told, and what is shown of it. It has no lock, clock or I/O.
 type table struct {
-	self  Member
-	live  map[process]liveMember
-	shown map[process]Member
-	gone  map[process]goneMember
+	self   Member
+	live   map[process]liveMember
+	shown  map[process]Member
+	sorted []Member // the same; never changed, but replaced
+	gone   map[process]goneMember
 }
 
 func newTable(self Member) *table {
@@ -140,11 +142,13 @@ func (t *table) refresh(now time.Time) (departed []goneMember, changed bool) {
 		}
 		delete(t.gone, p)
 	}
-	t.shown = view
-	slices.SortFunc(departed, func(a, b goneMember) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Incarnation, b.Incarnation))
-	})
+	t.shown, t.sorted = view, slices.SortedFunc(maps.Values(view), byName)
+	slices.SortFunc(departed, func(a, b goneMember) int { return byName(a.Member, b.Member) })
 	return departed, changed || len(departed) > 0
+}
+
+func byName(a, b Member) int {
+	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Incarnation, b.Incarnation))
 }
 
 func (t *table) forget(m Member, left bool, now time.Time) {
@@ -161,16 +165,7 @@ func (t *table) forget(m Member, left bool, now time.Time) {
 	}
 }
 
-func (t *table) members() []Member {
-	out := make([]Member, 0, len(t.shown))
-	for _, m := range t.shown {
-		out = append(out, m)
-	}
-	slices.SortFunc(out, func(a, b Member) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Incarnation, b.Incarnation))
-	})
-	return out
-}
+func (t *table) members() []Member { return slices.Clone(t.sorted) }
 
 func (t *table) status(p process) Status {
 	if _, ok := t.shown[p]; ok {

@@ -114,7 +114,7 @@ func (n *Node) ours(m gossip.Member) bool {
 // AnyUser says whether all nodes take any printable text as the id of a user. Cores of older builds would keep such users, but edges
 // would turn them away for good.
 func (n *Node) AnyUser() bool {
-	return !slices.ContainsFunc(n.gossip.Members(), func(m gossip.Member) bool { return n.ours(m) && !m.AnyUser })
+	return !n.gossip.Any(func(m gossip.Member) bool { return !m.AnyUser && n.ours(m) })
 }
 
 func (n *Node) superseded(node uint64) bool {
