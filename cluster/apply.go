@@ -8,7 +8,6 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
-	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
 
 	"muster/persistence"
@@ -90,63 +89,6 @@ func roll(hash uint64, e *raftpb.Entry) uint64 {
 	binary.BigEndian.PutUint64(head[16:], e.GetTerm())
 	binary.BigEndian.PutUint64(head[24:], uint64(e.GetType()))
 	return crc64.Update(crc64.Update(hash, polynomial, head[:]), polynomial, e.GetData())
-}
-
-// maxLogs bounds all logs together, in LogBytes: a leader's may grow beyond its own bound for live followers as long as there is
-// room in this one.
-const maxLogs = 128
-
-// truncation picks what of the log may go and says so in the state; 0: nothing.
-func (g *group) truncation(s *persistence.State) uint64 {
-	kept, most := s.Applied-s.Truncated, g.host.cfg.LogEntries
-	over := kept > most || g.log.bytes > g.host.cfg.LogBytes
-	if !over && kept <= most/2+most/8 && g.log.bytes <= g.host.cfg.LogBytes/2 {
-		return 0
-	}
-	half := min(kept/2, most/2)
-	to := s.Applied - half
-	if g.log.bytes > g.host.cfg.LogBytes/2 {
-		to = s.Applied - half/2
-	}
-	if !over || g.leading && g.host.logged() <= maxLogs*g.host.cfg.LogBytes {
-		to = min(to, g.needed(s.Truncated))
-	}
-	if to < s.Truncated+kept/16 || to <= s.Truncated || to > g.state.Applied {
-		return 0
-	}
-	term, err := g.log.Term(to)
-	if err != nil {
-		panic(fmt.Sprintf("cluster: group %d: term of applied entry %d: %v", g.id, to, err))
-	}
-	s.Truncated, s.TruncatedTerm = to, term
-	return to
-}
-
-// needed is the last entry that every live follower has, or gets with a snapshot that is on its way: without what follows, that one
-// would be in vain, and so would the next. Who lacks what went before needs a new one in any case. On a follower none may go early.
-func (g *group) needed(truncated uint64) uint64 {
-	if !g.leading {
-		return 0
-	}
-	least := g.state.Applied
-	g.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) {
-		has := p.Match
-		if p.State != tracker.StateReplicate {
-			has = p.Next - 1
-		}
-		if id != g.state.Replica && g.live(id) && has >= truncated {
-			least = min(least, has)
-		}
-	})
-	return least
-}
-
-// logged is what has been appended to all logs and not been truncated since.
-func (h *Host) logged() (bytes uint64) {
-	for _, g := range h.order {
-		bytes += g.log.bytes
-	}
-	return bytes
 }
 
 // restore makes the own state of a received snapshot: nothing of it but the rows' history is

@@ -15,11 +15,20 @@ const (
 	caughtFor = 2 * time.Second        // how long a learner was caught up and answering when it is promoted
 )
 
-// hear notes that a follower answered this leader in its term.
+// hear notes that a follower answered this leader in its term, and where a leader's log begins.
 func (g *group) hear(m *raftpb.Message) {
+	switch m.GetType() {
+	case raftpb.MsgHeartbeat:
+		g.dropped = m.GetIndex()
+	case raftpb.MsgHeartbeatResp:
+		g.answered = true
+	}
 	answer := m.GetType() == raftpb.MsgHeartbeatResp || m.GetType() == raftpb.MsgAppResp
 	if answer && g.leading && m.GetTerm() == g.term {
 		g.heard[m.GetFrom()] = g.host.now
+		if m.GetType() == raftpb.MsgHeartbeatResp {
+			g.yields[m.GetFrom()] = m.GetReject()
+		}
 	}
 }
 
@@ -34,6 +43,7 @@ func (h *Host) Late(d time.Duration) { h.late = d }
 
 // beginLease begins the lease: a quorum has just voted.
 func (g *group) beginLease() {
+	g.yields = map[uint64]bool{}
 	g.heard, g.caught, g.leaseEnd = map[uint64]time.Duration{}, map[uint64]time.Duration{}, g.host.now+g.host.cfg.Lease+g.host.late
 }
 

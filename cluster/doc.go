@@ -11,6 +11,7 @@
 //	host.go, group.go             what goes in; one replica
 //	turn.go, apply.go             what to send and write, and what is committed then
 //	command.go, log.go            what an entry holds; the end of the log in memory
+//	truncate.go                   what of the log is dropped
 //	election.go, contact.go       when to campaign; who is heard, and leases
 //	handover.go                   leaderships that are given away
 //	change.go, recover.go         members that change; one survivor that goes on
@@ -70,7 +71,8 @@
 // A planned transfer first tells Leaving, so that the shell can send what only its memory holds; proposals wait only for the transfer
 // itself. A node that stops (HandOver), has no room on its disk or a wrong clock yields: it gives away what it
 // leads, four groups at a time, and campaigns last. One without room keeps what it is given, for longer each time: when all disks are
-// full, somebody must lead.
+// full, somebody must lead. One that stops, or has a wrong clock, says so in its answers to heartbeats, and no plan
+// sends it a shard.
 //
 // # Snapshots
 //

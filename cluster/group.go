@@ -25,7 +25,9 @@ type group struct {
 	gone  bool // Destroy was called
 
 	unwritten unwritten
-	applying  bool // rows are being written
+	applying  bool   // rows are being written
+	dropped   uint64 // the last entry that a leader has dropped from its log
+	answered  bool   // a heartbeat was, since the last Ready: see tellsCommit
 
 	lead       uint64          // replica, as told last
 	leading    bool            // raft is leader, in term
@@ -39,6 +41,7 @@ type group struct {
 	campaigns  int           // since there was a leader
 
 	heard    map[uint64]time.Duration // replica → when it answered last, in the own term
+	yields   map[uint64]bool          // replica → its node gives away what it leads
 	caught   map[uint64]time.Duration // learner → since when it is nearly caught up
 	leaseEnd time.Duration            // a leader's lease
 	pending  pendingTransfer

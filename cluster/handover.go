@@ -118,11 +118,13 @@ func (g *group) transferring() bool {
 	return g.leading && (g.pending.to != 0 || g.raft.BasicStatus().LeadTransferee != raft.None)
 }
 
-// transfer gives the leadership to a node's voter, or to the live one with the longest log.
+// transfer gives the leadership to a node's voter, or to the live one with the longest log. Who names a node may not
+// know yet that it is about to end: proposals would wait for it for seconds.
 func (g *group) transfer(node uint64) error {
 	var best, match uint64
 	g.raft.WithProgress(func(id uint64, typ raft.ProgressType, p progress) {
-		if id == g.state.Replica || typ != raft.ProgressTypePeer || !g.live(id) || node != 0 && g.node(id) != node {
+		if id == g.state.Replica || typ != raft.ProgressTypePeer || !g.live(id) ||
+			node != 0 && (g.node(id) != node || g.yields[id]) {
 			return
 		}
 		if best == 0 || p.Match > match || p.Match == match && g.host.cfg.Rand.IntN(2) == 0 {

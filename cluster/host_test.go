@@ -264,7 +264,7 @@ func TestLogIsTruncated(t *testing.T) {
 }
 
 func TestLogServesTailAndDisk(t *testing.T) {
-	s := newStand(t, 1, HostConfig{})
+	s := newStand(t, 1, HostConfig{LogBytes: spentPart << 20})
 	term := s.open(0)
 	for seq := range uint64(20) {
 		_ = s.host.Propose(0, term, seq+1, 0, puts(1, 40_000))

@@ -123,7 +123,9 @@ func (s *script) ends(leader uint64) {
 	if err := s.hosts[leader].Propose(0, s.open[leader], 1, 0, puts(1, 1)); err != nil {
 		s.t.Fatal(err)
 	}
-	s.run(time.Second, func() bool { return s.status(2).State.Applied == s.status(leader).Last })
+	s.run(time.Second, func() bool {
+		return min(s.status(2).State.Applied, s.status(4).State.Applied) == s.status(leader).Last
+	})
 	if a, b := s.status(2), s.status(4); a.State.Applied != b.Last || a.State.Hash != b.State.Hash {
 		s.t.Errorf("2 has %+v, 4 has %+v", a, b)
 	}

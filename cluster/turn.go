@@ -139,10 +139,29 @@ func (g *group) accept(t *Turn) {
 			g.unwritten.applies = append(g.unwritten.applies, m)
 		case raftpb.MsgVote, raftpb.MsgPreVote:
 			g.unwritten.votes = append(g.unwritten.votes, m)
-		default:
+		case raftpb.MsgHeartbeat:
+			m.Index = new(g.state.Truncated) // raft has no use for this field
 			g.send(&t.Before, m)
+		case raftpb.MsgHeartbeatResp:
+			if g.host.yield {
+				m.Reject = new(true) // nor for this one: it says that the node wants to lead nothing
+			}
+			g.send(&t.Before, m)
+		default:
+			if !g.tellsCommit(m) {
+				g.send(&t.Before, m)
+			}
 		}
 	}
+	g.answered = false
+}
+
+// tellsCommit reports an append that only says how far a shard's log is committed. Nobody waits for a follower's rows,
+// so that is left to the next append or heartbeat: it would double the messages and the turns of a commit. One that
+// follows the answer to a heartbeat looks for entries that were lost; and members learn at once who they are.
+func (g *group) tellsCommit(m *raftpb.Message) bool {
+	changes := g.change != 0 || len(g.state.Conf.GetVotersOutgoing()) > 0 || g.shard() == MetaShard
+	return m.GetType() == raftpb.MsgApp && len(m.GetEntries()) == 0 && !g.answered && !changes
 }
 
 // store puts what raft wants of the disk into the turns: rows into the first, all else into the second. A snapshot takes the place
