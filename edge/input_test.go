@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/coder/websocket"
@@ -266,4 +267,19 @@ func TestHalfAFrame(t *testing.T) {
 	if !strings.Contains(string(all), `"code":4015`) {
 		t.Fatalf("got %q", all)
 	}
+}
+
+// Those who are refused come back one after the other, as fast as they are admitted.
+func TestRefusedSessionsAreToldTimesOfTheirOwn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := bubble(t, func(c *edge.Config) { c.AdmitNew, c.Burst = 1, 1 })
+		user(w, "first")
+		for i := range uint64(25) {
+			c, connect := w.dial(), &wire.Connect{Token: "late", DeviceId: "d"}
+			e := c.reply(c.send(&wire.Command{Method: &wire.Command_Connect{Connect: connect}})).GetError()
+			if want := 1000 * min(i+1, 20); e.GetRetryAfterMs() > want || e.GetRetryAfterMs() < want-500 {
+				t.Fatalf("number %d is told %v, want %d ms", i+1, e, want)
+			}
+		}
+	})
 }

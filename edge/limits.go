@@ -58,17 +58,27 @@ type gate struct {
 	mu    sync.Mutex
 	fresh gcra
 	again gcra
+	last  time.Duration // when the last new session that was refused is to come again
 }
+
+// longestAdmit is how long a new session is told to wait at most.
+const longestAdmit = 20 * time.Second
 
 // admit takes from the bucket of new connections or from the larger one of resumes.
 func (e *Edge) admit(resume bool) (wait time.Duration, ok bool) {
 	e.gate.mu.Lock()
 	defer e.gate.mu.Unlock()
-	bucket, rate := &e.gate.fresh, e.cfg.AdmitNew
+	now := time.Since(e.start)
 	if resume {
-		bucket, rate = &e.gate.again, e.cfg.AdmitResume
+		return e.gate.again.take(now, e.cfg.AdmitResume, e.cfg.Burst*e.cfg.AdmitResume)
 	}
-	return bucket.take(time.Since(e.start), rate, e.cfg.Burst*rate)
+	if wait, ok = e.gate.fresh.take(now, e.cfg.AdmitNew, e.cfg.Burst*e.cfg.AdmitNew); ok {
+		return 0, true
+	}
+	// Each is given a time of its own. If all came for the next place, their handshakes would take what refusing saves.
+	each := time.Duration(float64(time.Second) / e.cfg.AdmitNew)
+	e.gate.last = min(max(e.gate.last+each, now+wait), now+longestAdmit)
+	return e.gate.last - now, false
 }
 
 // abuse is how many times its limit a conn may ask before it is closed.
