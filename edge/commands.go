@@ -199,6 +199,8 @@ type questions struct {
 	line *request.Command
 	list []*link.Up
 	span *tracing.Span
+
+	answered func() // nil: nobody else has to know
 }
 
 // asker is caller with what only the session's hub knows.
@@ -213,7 +215,7 @@ func (s *socket) asker() request.Caller {
 
 func (h *hub) request(s *socket, c *wire.Command, line *request.Command) {
 	from := s.asker()
-	q := &questions{s, c, line, line.Asks(from, c), h.spanOf(s, c)}
+	q := &questions{s: s, c: c, line: line, list: line.Asks(from, c), span: h.spanOf(s, c)}
 	if consents := request.Consents(from, c); consents != nil {
 		h.askConsent(q, consents)
 	} else if !h.askApplication(q) {
@@ -232,7 +234,9 @@ func (h *hub) askHere(m *questions) {
 			}
 		}
 		call := h.expect(up.Shard, long, func(d *link.Down) {
-			h.full.note(h.edge.clock(), up.GetAct(), c, d)
+			if h.full.note(h.edge.clock(), up.GetAct(), c, d); m.answered != nil {
+				m.answered()
+			}
 			switch bad := refusalOf(d); {
 			case left == 0: // refused already
 			case bad != nil:

@@ -34,6 +34,7 @@ type hub struct {
 	batches    map[presence.Key]roomBatch   // by room, …
 	sayAt      int64                        // … and when they are due, clock ms; 0: in this turn
 	full       fullLobbies
+	joins      map[presence.Key]*joinQueue
 	connects   connectQueue
 	answers    answers
 	traces     traces
@@ -119,8 +120,8 @@ func newHub(e *Edge, n int) *hub {
 		follows: make(map[*socket][]*followed), followerAt: make(map[followKey]int32),
 		behind: make(map[*socket][]presence.Key), late: make(map[*socket][]*wire.CastPush),
 		batches: make(map[presence.Key]roomBatch), pend: make(map[uint32]*pending),
-		changing: make(map[*socket]int),
-		turns:    turns{next: make(chan func(), 1), quit: make(chan struct{})},
+		changing: make(map[*socket]int), joins: make(map[presence.Key]*joinQueue),
+		turns: turns{next: make(chan func(), 1), quit: make(chan struct{})},
 	}
 	h.answers = h.answering()
 	for i := n; i < shards; i += e.cfg.Hubs {
@@ -250,6 +251,10 @@ func (h *hub) takeRelayed(m any) {
 		}
 	case *entering:
 		h.enterHere(m)
+	case *joining:
+		h.queueJoin(m)
+	case joinsDue:
+		h.joinAnswered(m.joinQueue)
 	case *seated:
 		h.enterLobby(m)
 	case *entered:

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/request"
@@ -70,8 +68,11 @@ func (h *hub) answerEntered(m *entered) {
 			m.fail(h, bad)
 			return
 		}
-		proto.Reset(m.state)
-		proto.Merge(m.state, request.Of(get).Answer(get, d).GetRoomGet())
+		if now := request.Of(get).Answer(get, d).GetRoomGet(); m.reply.GetRoomJoin() != nil {
+			m.reply.Body = &wire.Reply_RoomJoin{RoomJoin: now}
+		} else {
+			m.reply.Body = &wire.Reply_RoomCreate{RoomCreate: now}
+		}
 		h.answer(m.s, m.reply)
 	})
 	setCall(up, call)

@@ -158,7 +158,8 @@ func (h *hub) commandAck(s *socket, c *wire.Command) *request.Fault {
 		return nil
 	}
 	if s.has(isSessionless) {
-		h.askHere(&questions{s, c, request.Of(c), []*link.Up{request.DeviceAck(s.caller(), m)}, h.spanOf(s, c)})
+		list := []*link.Up{request.DeviceAck(s.caller(), m)}
+		h.askHere(&questions{s: s, c: c, line: request.Of(c), list: list, span: h.spanOf(s, c)})
 		return nil
 	}
 	if r == nil {

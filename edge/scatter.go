@@ -53,11 +53,15 @@ func (q *questions) hold() { q.s.session.extra().held = []*wire.Command{q.c} }
 
 // release puts the questions or refuses them, and goes on with what has waited.
 func (h *hub) release(q *questions, bad *wire.Error) {
-	if bad != nil {
+	switch to := h.edge.hubOf(q.list[0].Shard); {
+	case bad != nil:
 		q.span.End(bad.Name)
 		q.s.refuseAs(q.c.Id, bad)
-	} else {
-		h.pass(h.edge.hubOf(q.list[0].Shard), q)
+	case q.c.GetRoomJoin() != nil:
+		h.pass(to, &joining{q, h.edge.clock()})
+		return
+	default:
+		h.pass(to, q)
 	}
 	h.resume(q.s, q.s.session.rare.held[1:])
 }

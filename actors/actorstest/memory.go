@@ -90,6 +90,8 @@ type Memory struct {
 		Rows
 		mu    sync.Mutex
 		index uint64
+		held  bool
+		tell  func() // of the last commit that is held back
 	}
 }
 
@@ -114,8 +116,24 @@ func (m *Memory) Propose(shard uint32, term, seq uint64, _ int64, writes []row.W
 	defer s.mu.Unlock()
 	s.Write(writes...)
 	s.index++
-	m.node.Committed(shard, term, seq, s.index)
+	if s.tell = func() { m.node.Committed(shard, term, seq, s.index) }; !s.held {
+		s.tell()
+		s.tell = nil
+	}
 	return nil
+}
+
+// Hold has commits wait, as behind a slow disk, until it is told otherwise.
+func (m *Memory) Hold(on bool) {
+	for n := range m.shards {
+		s := &m.shards[n]
+		s.mu.Lock()
+		if s.held = on; !on && s.tell != nil {
+			s.tell()
+			s.tell = nil
+		}
+		s.mu.Unlock()
+	}
 }
 
 // Get implements actors.Store.
