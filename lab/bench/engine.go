@@ -114,15 +114,15 @@ func (e *engine) dial(c *client, to netip.AddrPort) error {
 	return nil
 }
 
-// poll handles what is ready, waiting for at most wait.
-func (e *engine) poll(wait time.Duration) {
+// poll handles what is ready, waiting for at most wait, and says of how many sockets.
+func (e *engine) poll(wait time.Duration) int {
 	n, err := unix.EpollWait(e.epoll, e.events[:], 0)
 	if n == 0 && wait > 0 {
 		ms := int((wait + time.Millisecond - 1) / time.Millisecond)
 		n, err = unix.EpollWait(e.epoll, e.events[:], ms)
 	}
 	if err != nil {
-		return // EINTR
+		return 0 // EINTR
 	}
 	for _, event := range e.events[:n] {
 		c := e.byFD[event.Fd]
@@ -138,6 +138,14 @@ func (e *engine) poll(wait time.Duration) {
 		if c.phase > dialing && c.phase != closed && event.Events&(unix.EPOLLIN|unix.EPOLLHUP|unix.EPOLLERR|unix.EPOLLRDHUP) != 0 {
 			e.readable(c)
 		}
+	}
+	return n
+}
+
+// gather lets frames come for a time, and handles all that have.
+func (e *engine) gather(d time.Duration) {
+	<-time.After(d)
+	for e.poll(0) == len(e.events) {
 	}
 }
 

@@ -15,13 +15,23 @@ import (
 	"muster/lab/metrics"
 )
 
-// lobbyParts are the runs of `bench lobby`, each on a cluster of its own.
-var lobbyParts = []struct {
-	name string
-	run  func(*hall) error
-}{
-	{"model", (*hall).model}, {"arrivals", (*hall).arrivals}, {"ends", (*hall).ends}, {"storm", (*hall).storm},
-	{"lists", (*hall).lists}, {"slow", (*hall).slowReaders}, {"colyseus", nil}, {"leftovers", (*hall).leftovers},
+// lobbyPart is a run of `bench lobby`, on a cluster of its own.
+type lobbyPart struct {
+	name  string
+	run   func(*hall) error
+	conns int                    // unless --conns says so: what two processors allow
+	flags func(*runner) []string // more for the servers, or nil
+}
+
+var lobbyParts = []lobbyPart{
+	{"model", (*hall).model, fullLoad, nil},
+	{"arrivals", (*hall).arrivals, fullLoad / 4, (*runner).admitting},
+	{"ends", (*hall).ends, fullLoad / 2, nil},
+	{"storm", (*hall).storm, fullLoad, nil},
+	{"lists", (*hall).lists, fullLoad / 2, nil},
+	{"slow", (*hall).slowReaders, fullLoad, nil},
+	{"colyseus", nil, fullLoad, nil},
+	{"leftovers", (*hall).leftovers, fullLoad, nil},
 }
 
 // lobbyFlags say what the kinds of lobbies are. Who is in a game is in no other.
@@ -39,17 +49,12 @@ func (r *runner) lobby() error {
 		return errors.New("lobby: it starts clusters of its own; leave --url out")
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC))
-	r.opt.Serve = slices.Concat(lobbyFlags, r.opt.Serve)
 	var names []string
 	for _, part := range lobbyParts {
 		if names = append(names, part.name); r.opt.Part != "" && r.opt.Part != part.name {
 			continue
 		}
-		run := func() error { return r.inCluster(part.run) }
-		if part.run == nil {
-			run = r.colyseus
-		}
-		if err := run(); err != nil {
+		if err := r.runPart(part); err != nil {
 			return err
 		}
 	}
@@ -59,8 +64,23 @@ func (r *runner) lobby() error {
 	return nil
 }
 
+func (r *runner) runPart(part lobbyPart) error {
+	given := r.opt
+	defer func() { r.opt = given }()
+	r.opt.Conns, r.opt.Serve = r.conns(part.conns), slices.Concat(lobbyFlags, given.Serve)
+	if part.flags != nil {
+		r.opt.Serve = slices.Concat(part.flags(r), r.opt.Serve)
+	}
+	if part.run == nil {
+		return r.colyseus()
+	}
+	return r.inCluster(part.run)
+}
+
 // generatorGC has the players' garbage collected seldom: its pauses would count as the server's.
 const generatorGC = 400
+
+func (r *runner) lobbyEdges() int { return cmp.Or(r.opt.Edges, 2) }
 
 // inCluster runs a part on new processes. They have all processors: what is measured is how long players wait, and on
 // one processor that is how long five servers wait for each other.
@@ -71,7 +91,7 @@ func (r *runner) inCluster(part func(*hall) error) (err error) {
 		return err
 	}
 	defer os.RemoveAll(r.data)
-	p, err := r.startProcesses(cmp.Or(r.opt.Cores, 3), cmp.Or(r.opt.Edges, 2))
+	p, err := r.startProcesses(cmp.Or(r.opt.Cores, 3), r.lobbyEdges())
 	if err != nil {
 		return err
 	}

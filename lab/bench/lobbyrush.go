@@ -25,7 +25,14 @@ func quickly(mode string) *sdk.Join {
 	}}
 }
 
-// arrivals: players come at 333 a second, then five times as fast, while others resume (S1).
+const arriving = 333 // players a second
+
+// admitting has the edges let in as many as come at first. The others wait outside.
+func (r *runner) admitting() []string {
+	return []string{"--admit-new", fmt.Sprint(r.scaled(arriving)/r.lobbyEdges() + 1)}
+}
+
+// arrivals: players come, then five times as fast as they are admitted, while others resume (S1).
 func (h *hall) arrivals() error {
 	const resuming = 20 // a second, and each once a second
 	back := make([]*resumer, resuming)
@@ -35,7 +42,7 @@ func (h *hall) arrivals() error {
 	}); err != nil {
 		return err
 	}
-	for _, rate := range []int{h.r.scaled(333), h.r.scaled(5 * 333)} {
+	for _, rate := range []int{h.r.scaled(arriving), h.r.scaled(5 * arriving)} {
 		res := newResult("lobby", fmt.Sprintf("%d players a second come and quick-join", rate))
 		joins, resumes := newTimes(), newTimes()
 		c, err := h.flow(

@@ -85,10 +85,14 @@ func (c *callers) line(from *client, text []byte) {
 	}
 }
 
+// playersTurn is how long frames gather before players read them. That counts as the servers' time, but a generator
+// that is woken for each frame takes more of the processors that they have.
+const playersTurn = 2 * time.Millisecond
+
 // run does n things evenly over a time, and goes on until all calls are answered. between is called all along.
 func (c *callers) run(n int, d time.Duration, do func(i int), between func()) error {
 	begin := time.Now()
-	for i := 0; i < n || len(c.calls)+len(c.later) > 0; c.e.poll(time.Millisecond) {
+	for i := 0; i < n || len(c.calls)+len(c.later) > 0; c.e.gather(playersTurn) {
 		for ; i < n && time.Since(begin) >= d*time.Duration(i)/time.Duration(n); i++ {
 			do(i)
 		}
