@@ -133,7 +133,7 @@ func (s *Step) among(user string) []string {
 	if c.Among == 1 {
 		return []string{user}
 	}
-	return slices.DeleteFunc(s.users(), func(u string) bool { return s.seats[u].Claim.GetNumber() != c.Number })
+	return s.usersWith(func(_ string, seat *Seat) bool { return seat.Claim.GetNumber() == c.Number })
 }
 
 func (s *Step) grant(users []string) Decided {

@@ -1,8 +1,6 @@
 package lobby
 
 import (
-	"slices"
-
 	"muster/actors/core"
 	"muster/clients/wire"
 )
@@ -42,6 +40,11 @@ func (s *Step) lose(user string, at int64) {
 	s.losses[user] = at
 }
 
+// inDoubt is false for a member who was there, and is.
+func (s *Step) inDoubt(user string, seat *Seat) bool {
+	return seat.Shown.State != Taken || s.losses[user] != 0 || s.World.Here != nil && !s.World.Here(user)
+}
+
 // attend does what is due for a member who is away. Due frees its seat.
 func (s *Step) attend(user string) {
 	s.spot(user)
@@ -65,7 +68,7 @@ func (s *Step) attend(user string) {
 
 // Away are the members who are disconnected, by their numbers.
 func (l *Lobby) Away() []string {
-	return slices.DeleteFunc(l.users(), func(user string) bool { return l.seats[user].Shown.State != Disconnected })
+	return l.usersWith(func(_ string, seat *Seat) bool { return seat.Shown.State == Disconnected })
 }
 
 // grace is how long a seat is kept in this phase.

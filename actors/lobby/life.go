@@ -65,7 +65,7 @@ func (s *Step) Look() {
 	if !s.looked {
 		s.looked, s.leased, s.askAt = true, s.Now, s.Now
 	}
-	for _, user := range s.users() {
+	for _, user := range s.usersWith(s.inDoubt) {
 		s.attend(user)
 	}
 	s.phaseDue()

@@ -133,10 +133,14 @@ func (s *Step) Snapshot() *wire.Lobby {
 }
 
 // users are all who have a seat, by its number.
-func (l *Lobby) users() []string {
-	all := make([]string, 0, len(l.seats))
-	for user := range l.seats {
-		all = append(all, user)
+func (l *Lobby) users() []string { return l.usersWith(func(string, *Seat) bool { return true }) }
+
+// usersWith are some of them. What each join does in a large lobby must not sort all.
+func (l *Lobby) usersWith(is func(user string, seat *Seat) bool) (all []string) {
+	for user, seat := range l.seats {
+		if is(user, seat) {
+			all = append(all, user)
+		}
 	}
 	slices.SortFunc(all, func(a, b string) int { return cmp.Compare(l.seats[a].Shown.Number, l.seats[b].Shown.Number) })
 	return all
@@ -155,10 +159,9 @@ func (s *Step) Deadline() int64 {
 func (s *Step) Due() {
 	s.expire(&s.invites)
 	s.expire(&s.line)
-	for _, user := range s.users() {
-		if until := int64(s.seats[user].Shown.Until); until != 0 && until <= s.Now {
-			s.Free(user, Timeout)
-		}
+	over := func(_ string, seat *Seat) bool { return seat.Shown.Until != 0 && int64(seat.Shown.Until) <= s.Now }
+	for _, user := range s.usersWith(over) {
+		s.Free(user, Timeout)
 	}
 }
 
