@@ -14,4 +14,5 @@
 //	operator.go, cluster.go, replicas.go, backup.go     calls of the HTTP API that concern no app
 //	metrics.go, counters.go, audit.go                   what it tells of itself
 //	durable, members                                    the store below the actors, and the other nodes
+//	nonblock                                            reads and writes of sockets, for edge and cluster
 package node
