@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -85,5 +86,23 @@ func TestNoShardIsSentToANodeThatYields(t *testing.T) {
 	write(10)
 	if err := s.hosts[1].Transfer(0, 3); err != nil || !s.run(time.Second, func() bool { return s.leader() == 3 }) {
 		t.Errorf("to one that stays after all: %v, and %d leads", err, s.leader())
+	}
+}
+
+func TestAFollowersRowsCanBeWaitedFor(t *testing.T) {
+	c := newCluster(t, 3, 3, 1, nil).start()
+	for i := range 10 {
+		c.put(0, "k", fmt.Sprint(i))
+		leader := c.leader(0)
+		follower := c.nodes[leader.id%3]
+		eventually(t, "the entry is there", func() bool {
+			ahead, _ := leader.engine.Status(1)
+			here, _ := follower.engine.Status(1)
+			return here.Last >= ahead.Last
+		})
+		began := time.Now()
+		if follower.engine.AwaitApplied(); follower.get(0, "k") != fmt.Sprint(i) && time.Since(began) < applyPatience {
+			t.Fatalf("it has %q, want %d", follower.get(0, "k"), i)
+		}
 	}
 }

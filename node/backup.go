@@ -76,6 +76,7 @@ func (n *Node) planBackup(ctx context.Context) (save func(io.Writer) error, err 
 func (n *Node) saveAll(ctx context.Context, w io.Writer, all []uint32, at map[uint64][]uint32, self uint64) error {
 	var parts []func() (io.ReadCloser, error)
 	if own := at[self]; len(own) > 0 {
+		n.engine().AwaitApplied()
 		parts = append(parts, func() (io.ReadCloser, error) {
 			r, to := io.Pipe()
 			go func() { to.CloseWithError(n.writeBackup(to, own)) }()
