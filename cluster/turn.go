@@ -156,7 +156,7 @@ func (g *group) accept(t *Turn) {
 	g.answered = false
 }
 
-// tellsCommit reports an append that only says how far a shard's log is committed. Nobody waits for a follower's rows,
+// tellsCommit reports an append that only says how far a shard's log is committed. Followers answer no reads,
 // so that is left to the next append or heartbeat: it would double the messages and the turns of a commit. One that
 // follows the answer to a heartbeat looks for entries that were lost; and members learn at once who they are.
 func (g *group) tellsCommit(m *raftpb.Message) bool {

@@ -59,6 +59,6 @@
 //	lasting.go, largerooms.go, cast.go, check.go               what rooms that last say, and may be told
 //	conversations.go, followers.go, scatter.go                 who follows them; what asks several shards
 //	joined.go, games.go, package pass                          who joins a lobby enters it; the tokens of games
-//	joins.go, full.go                                          joins of one room take turns; a lobby that has just been full
+//	joins.go, full.go                                          joins of a room take turns; a lobby that was just full
 //	finding.go, lobbylists.go                                  joins that look for their lobby; lists that are watched
 package edge

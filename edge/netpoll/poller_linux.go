@@ -112,7 +112,8 @@ func (p *Poller) loop() {
 	n := 0
 	wait := func(fd uintptr) bool {
 		// It does not wait, so the scheduler need not know: see package nonblock.
-		got, _, errno := syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, fd, uintptr(unsafe.Pointer(&events)), batch, 0, 0, 0)
+		got, _, errno := syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, fd,
+			uintptr(unsafe.Pointer(&events)), batch, 0, 0, 0)
 		n = int(got)
 		return errno == 0 && n > 0
 	}
