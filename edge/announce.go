@@ -1,6 +1,8 @@
 package edge
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
@@ -29,6 +31,7 @@ func (h *hub) linked(m *shardLink) {
 	}
 	waiting := sh.waiting
 	sh.waiting = nil
+	slices.SortFunc(waiting, byCall) // as they were asked: what was in flight has joined them in no order
 	for _, w := range waiting {
 		if h.calls[w.call] != nil {
 			h.upSoon(m.shard, w.call, w.up)
@@ -48,7 +51,7 @@ func (h *hub) unlinked(n uint32) {
 	for call, c := range h.calls {
 		switch {
 		case c.shard != n || c.waits:
-		case c.again == nil:
+		case c.again == nil || c.once:
 			h.answered(call, nil)
 		default:
 			h.wait(n, call, c.again)

@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,6 +17,7 @@ type call struct {
 	shard  uint32
 	asked  int64    // clock ms
 	again  *link.Up // what may be sent again; nil: nothing
+	once   bool     // but only if the core says that it has not begun it
 	waits  bool     // for the shard to open
 	span   *tracing.Span
 }
@@ -56,7 +58,7 @@ func (h *hub) answered(n uint64, m *link.Down) bool {
 	if c == nil {
 		return false
 	}
-	if m != nil && c.again != nil && !c.waits && moved(m) {
+	if m != nil && c.again != nil && !c.waits && (moved(m) || !c.once && undecided(m)) {
 		h.wait(c.shard, n, c.again)
 		return true
 	}
@@ -170,26 +172,29 @@ func moved(m *link.Down) bool {
 		link.Code_MOVING)
 }
 
-// upSoon sends a question now, or when the shard can be reached while the call lives. Reads and attaches are sent
-// again when the shard's core has gone before it has answered.
+// undecided reports an answer that says that the shard has closed before a command was committed.
+func undecided(m *link.Down) bool { return m.GetActed().GetCode() == link.Code_UNKNOWN_OUTCOME }
+
+// upSoon sends a question now, or when the shard can be reached while the call lives. Reads, attaches and what has a
+// client id are sent again when the shard's core has gone before it has answered.
 func (h *hub) upSoon(n uint32, call uint64, m *link.Up) {
 	if a := m.GetAttach(); a != nil {
 		if s := h.edge.sockets.byConn(a.Conn); s == nil || s.phase() >= closing {
 			return // who has gone is not attached after all
 		}
 	}
-	switch m.Body.(type) {
-	case *link.Up_Attach, *link.Up_Ask, *link.Up_Query, *link.Up_Follow:
-		h.calls[call].again = &link.Up{Body: m.Body, Trace: m.Trace} // the link keeps m
+	c, act := h.calls[call], m.GetAct()
+	if m.GetRoom() == nil && (act == nil || act.GetCommand() != nil) {
+		c.again = &link.Up{Body: m.Body, Trace: m.Trace} // the link keeps m
+		c.once = act != nil && !act.List && len(act.Id) == 0
 	}
-	if m.GetAct().GetList() {
-		h.calls[call].again = &link.Up{Body: m.Body, Trace: m.Trace}
-	}
-	h.calls[call].waits = false
+	c.waits = false
 	if !h.up(n, m) {
 		h.wait(n, call, m)
 	}
 }
+
+func byCall(a, b waiting) int { return cmp.Compare(a.call, b.call) }
 
 // wait keeps a question until the shard opens.
 func (h *hub) wait(n uint32, call uint64, m *link.Up) {

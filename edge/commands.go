@@ -253,9 +253,12 @@ func (h *hub) askHere(m *questions) {
 		})
 		setCall(up, call)
 		h.traceCall(m.span, call, up)
-		if known := h.full.answer(h.edge.clock(), up.GetAct(), c); known != nil {
+		switch known := h.full.answer(h.edge.clock(), up.GetAct(), c); {
+		case known != nil:
 			h.answered(call, known)
-		} else if !h.up(up.Shard, up) {
+		case up.GetAct().GetCommand() != nil && c.GetCast() == nil: // a move is over sooner than a client's backoff
+			h.upSoon(up.Shard, call, up)
+		case !h.up(up.Shard, up):
 			h.answered(call, nil)
 		}
 	}

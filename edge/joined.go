@@ -14,13 +14,14 @@ type seated struct {
 	s     *socket
 	reply *wire.Reply
 	state *wire.RoomState // inside reply
+	moved bool            // the lobby's shard, once already
 }
 
 // answerRoom passes on the answer of a core. Who has joined or made a lobby enters it first.
 func (h *hub) answerRoom(s *socket, r *wire.Reply) {
 	switch state := cmp.Or(r.GetRoomJoin(), r.GetRoomCreate()); {
 	case state.GetLobby() != nil && state.Role != "" && !s.has(isSessionless):
-		h.pass(s.home(), &seated{s, r, state})
+		h.pass(s.home(), &seated{s: s, reply: r, state: state})
 	case r.GetLobbyToken() != nil:
 		go s.answerSigned(r)
 	default:
@@ -38,10 +39,14 @@ func (h *hub) enterLobby(m *seated) {
 	x := s.session.extra()
 	g := &collector{s: s, left: 1}
 	g.then = func(h *hub) {
-		if len(g.rooms) > 0 && g.rooms[0].Error != nil {
-			m.fail(h, g.rooms[0].Error)
+		var bad *wire.Error
+		if len(g.rooms) > 0 {
+			bad = g.rooms[0].Error
+		}
+		if bad == nil || wire.Code(bad.Code) == wire.CodeMoving && !m.moved {
+			h.pass(h.roomHub(s, room), &entered{m, s.asker(), bad == nil})
 		} else {
-			h.pass(h.roomHub(s, room), &entered{m, s.asker()})
+			m.fail(h, bad)
 		}
 	}
 	switch {
@@ -58,6 +63,7 @@ func (h *hub) enterLobby(m *seated) {
 type entered struct {
 	*seated
 	from request.Caller
+	in   bool // false: the shard is moving. The snapshot waits for its next leader, at which the session enters anew
 }
 
 func (h *hub) answerEntered(m *entered) {
@@ -66,6 +72,11 @@ func (h *hub) answerEntered(m *entered) {
 	call := h.expect(up.Shard, long, func(d *link.Down) {
 		if bad := refusalOf(d); bad != nil {
 			m.fail(h, bad)
+			return
+		}
+		if !m.in {
+			m.moved = true
+			h.pass(m.s.home(), m.seated)
 			return
 		}
 		if now := request.Of(get).Answer(get, d).GetRoomGet(); m.reply.GetRoomJoin() != nil {

@@ -203,7 +203,7 @@ func (h *hub) entered(m *entering, room *wire.RoomEnterReply) {
 func roomError(d *link.Down) *wire.Error {
 	switch r := d.GetRoom(); {
 	case r == nil:
-		return wire.CodeMoving.Error("", retryMoving)
+		return refusal(link.Code_MOVING, "")
 	case r.Code != link.Code_OK:
 		return publish.Refusal(r.Code).Error(r.Message, 0)
 	}
