@@ -12,7 +12,7 @@
 //	turn.go, apply.go             what to send and write, and what is committed then
 //	command.go, log.go            what an entry holds; the end of the log in memory
 //	truncate.go                   what of the log is dropped
-//	applied.go                    a backup waits for the rows of followers
+//	applied.go                    a backup, and a stop, wait for the rows of followers
 //	election.go, contact.go       when to campaign; who is heard, and leases
 //	handover.go                   leaderships that are given away
 //	change.go, recover.go         members that change; one survivor that goes on

@@ -37,6 +37,7 @@ type Host struct {
 	late        time.Duration // see Late
 	refusing    string
 	yield       bool
+	stopping    bool          // it takes no more entries
 	holdsBack   bool          // see HoldBack
 	gaveAwayAt  time.Duration // when the last transfer for it began
 	budget      *budget
@@ -128,6 +129,9 @@ func (h *Host) Tick() {
 func (h *Host) Receive(from uint64, group uint32, m *raftpb.Message) {
 	g := h.groups[group]
 	if g == nil || h.suspects[from] || m.GetTo() != g.state.Replica || !between(m.GetType()) || g.lacksEntries(m) {
+		return
+	}
+	if h.stopping && len(m.GetEntries()) > 0 {
 		return
 	}
 	if known := g.node(m.GetFrom()); known == 0 {

@@ -417,6 +417,7 @@ func (n *Node) shut() {
 		n.members.Rest()
 	}
 	if n.durable != nil {
+		n.durable.Settle()
 		n.durable.Stop()
 	}
 	if n.core != nil {

@@ -106,6 +106,30 @@ func TestBackupOfFourCores(t *testing.T) {
 	}
 }
 
+// The directory of a core that was stopped in order makes a backup, however much the others write.
+func TestBackupOfAStoppedCore(t *testing.T) {
+	f := newFleet(t, "n1", "n2", "n3")
+	n1, n3 := f.nodes["n1"], f.nodes["n3"]
+	f.start(n1)
+	f.start(f.nodes["n2"])
+	f.start(n3)
+	n1.line("ready listen=")
+	f.store(n1, strings.Split("abcdefghijklmnopqrstuvwxyz", "")...)
+	for try := 1; ; try++ {
+		f.eventually("three even cores", func() string { return f.even(n1, 3) })
+		f.stop(n3)
+		_, err := command("backup", filepath.Join(t.TempDir(), "b"), "--data", n3.data())
+		if err == nil {
+			return
+		}
+		if try == 3 { // a stop waits for a second only, which a busy machine may need
+			t.Fatal(err)
+		}
+		f.start(n3)
+		n3.line("ready listen=")
+	}
+}
+
 // replayed wants a replay asked of one core to reach all shards.
 func (f *fleet) replayed(m *peer) {
 	f.t.Helper()

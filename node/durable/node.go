@@ -262,6 +262,13 @@ func (n *Node) Latest() (time.Time, error) {
 	return time.UnixMilli(at), nil
 }
 
+// Settle comes before a Stop in good order: see cluster.Engine.Settle.
+func (n *Node) Settle() {
+	if n.engine != nil {
+		n.engine.Settle()
+	}
+}
+
 // Stop ends the engine: all shards close, and nothing that is proposed from now on is
 // taken. The rows can still be read.
 func (n *Node) Stop() {
