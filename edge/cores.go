@@ -71,6 +71,13 @@ func (l *links) unheard() (n int) {
 // Core is the edge's end of a new link with a core, for link.NewPipe and link.NewRemote.
 func (e *Edge) Core() link.Edge { return &core{edge: e} }
 
+// Leads reports that the core at one of those ends is the one that is heard to lead a shard.
+func (e *Edge) Leads(end link.Edge, shard uint32) bool {
+	e.links.mu.Lock()
+	defer e.links.mu.Unlock()
+	return end == link.Edge(e.links.routes[shard].core)
+}
+
 // LinkUp begins an epoch.
 func (c *core) LinkUp(up link.Uplink, epoch uint64) {
 	l := &c.edge.links

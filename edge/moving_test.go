@@ -110,3 +110,17 @@ func TestLobbyMovesBetweenSeatAndEnter(t *testing.T) {
 		bob.heard(time.Second, "hello")
 	})
 }
+
+func TestEdgeKnowsAtOnceWhoLeads(t *testing.T) {
+	var ends []link.Edge
+	f := faults{edge: func(e link.Edge) link.Edge { ends = append(ends, e); return e }}
+	movingLobby(t, f, func(t *testing.T, c *cluster, _ *client) {
+		c.move(gameShard, c.other(gameShard))
+		synctest.Wait()
+		for i, m := range c.cores {
+			if got := c.edge.Leads(ends[i], gameShard); got != (m == c.home[gameShard]) {
+				t.Errorf("%s leads: %v", m.name, got)
+			}
+		}
+	})
+}

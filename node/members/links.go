@@ -26,6 +26,7 @@ const (
 type remote struct {
 	*link.Remote
 	incarnation uint64
+	end         link.Edge // our edge's; nil: the other process is no core
 }
 
 // up begins an epoch with a process. What there was with an older process of the node ends first: an edge has one link
@@ -41,7 +42,7 @@ func (n *Node) up(p stream.Peer) {
 		f = nil
 	}
 	if f == nil {
-		f = &remote{n.newRemote(p), p.Incarnation}
+		f = n.newRemote(p)
 		n.mu.Lock()
 		n.remotes[p.Node] = f
 		n.mu.Unlock()
@@ -50,7 +51,7 @@ func (n *Node) up(p stream.Peer) {
 }
 
 // newRemote makes the ends that this process and the other one can have.
-func (n *Node) newRemote(p stream.Peer) *link.Remote {
+func (n *Node) newRemote(p stream.Peer) *remote {
 	cfg := link.RemoteConfig{
 		Peer: p.Name, Incarnation: p.Incarnation, Log: n.log,
 		Send: func(ctx context.Context, class link.Class, kind byte, payload []byte) error {
@@ -63,7 +64,7 @@ func (n *Node) newRemote(p stream.Peer) *link.Remote {
 	if n.edge != nil && n.role(p.Node)&gossip.Core != 0 {
 		cfg.Edge = n.edge.Core()
 	}
-	return link.NewRemote(cfg)
+	return &remote{link.NewRemote(cfg), p.Incarnation, cfg.Edge}
 }
 
 // role of a node; one that is not known may be both.
@@ -129,12 +130,28 @@ func (n *Node) Route(shard uint32, m *link.Up) error {
 	return n.routeTo(leader, m)
 }
 
-// leader is the other node that leads a shard.
+// leader is the other node that leads a shard. Edges are told at once when one opens; the agent of a core without a
+// replica of it, a second later.
 func (n *Node) leader(shard uint32) (uint64, error) {
+	if node := n.edgesLeader(shard); node != 0 {
+		return node, nil
+	}
 	if node := n.agent.Leader(shard); node != 0 && node != n.self.Node {
 		return node, nil
 	}
 	return 0, fmt.Errorf("%w: %d", errNoRoute, shard)
+}
+
+// edgesLeader is the other node to which our edge sends what is for a shard; 0: there is none.
+func (n *Node) edgesLeader(shard uint32) uint64 {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for node, f := range n.remotes {
+		if f.end != nil && n.edge.Leads(f.end, shard) {
+			return node
+		}
+	}
+	return 0
 }
 
 func (n *Node) routeTo(node uint64, m *link.Up) error {

@@ -99,6 +99,7 @@ type Node struct {
 // Edge is what Serve needs of an edge.
 type Edge interface {
 	Core() link.Edge
+	Leads(core link.Edge, shard uint32) bool
 }
 
 type counts struct{ sessions, lost uint64 }
