@@ -108,9 +108,14 @@ func (s *step) withSeats(changes []*wire.MemberChange) ([]*wire.MemberChange, *w
 
 // logSeats adds what has changed of the lobby to the log, if something has.
 func (s *step) logSeats() {
-	if s.lobbyStep != nil && s.made() {
+	if s.made() && s.touchesLobby() {
 		s.log(nil)
 	}
+}
+
+// touchesLobby is false for most commands of a lobby: casts, reads and refusals leave it as it is.
+func (s *step) touchesLobby() bool {
+	return s.lobbyStep != nil && (len(s.out.Puts) > 0 || s.lobbyStep.Dirty() || s.in.Due || s.steers)
 }
 
 // allowsLobby says why the settings of a lobby cannot be changed so.

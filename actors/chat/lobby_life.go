@@ -56,7 +56,7 @@ func (s *step) look() bool {
 
 // settle lets the lobby draw its conclusions, and has the roles of the room follow its owner.
 func (s *step) settle(l *lobby.Step, changes []*wire.MemberChange) []*wire.MemberChange {
-	if len(changes)+len(s.out.Puts) == 0 && !l.Dirty() && !s.in.Due && !s.steers {
+	if len(changes) == 0 && !s.touchesLobby() {
 		return changes
 	}
 	before := s.head.Owner

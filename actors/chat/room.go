@@ -74,9 +74,6 @@ func (r *Room) Step(now time.Time, in *Input, rows core.Rows) (out Output) {
 	case in.Told != nil:
 		out.Reply = s.told()
 	case s.refusesServer(), s.undecided():
-	case in.Wire.GetCast() != nil && r.IsLobby(): // most of a lobby's commands, and none changes it
-		out.Reply = s.cast(in.Wire.GetCast())
-		return out
 	case in.ID != ID{} && wire.WrittenBy(in.Wire) == nil && in.Wire.GetRoomCreate() == nil:
 		out.Reply = s.once()
 	default:
