@@ -4,10 +4,7 @@ import "muster/actors/presence"
 
 // joinsAtOnce is how many joins of one room an edge has at its core; the others wait here. A join costs the room a
 // snapshot, so in a storm its members wait for these few, and most who find it full are told so by the edge.
-const joinsAtOnce = 4
-
-// joinWait is for how long, in ms: clients wait 10 s for their answer.
-const joinWait = 5000
+const joinsAtOnce = 2
 
 // joinQueue is the joins of one room.
 type joinQueue struct {
@@ -38,7 +35,7 @@ func (h *hub) queueJoin(m *joining) {
 
 // sendJoins sends those whose turn it is, and those who have waited too long: only the room knows whom it may refuse.
 func (h *hub) sendJoins(q *joinQueue) {
-	for len(q.waiting) > 0 && (q.asked < joinsAtOnce || h.edge.clock()-q.waiting[0].since >= joinWait) {
+	for len(q.waiting) > 0 && (q.asked < joinsAtOnce || h.edge.clock()-q.waiting[0].since >= crowdOver) {
 		m := q.waiting[0]
 		q.waiting[0], q.waiting = nil, q.waiting[1:]
 		q.asked++

@@ -33,8 +33,8 @@ func crowdJoins(t *testing.T, story func(w *world, asked func() int64, answers f
 
 func TestJoinsTakeTurnsAndAreNotOvertaken(t *testing.T) {
 	crowdJoins(t, func(w *world, asked func() int64, quits func() []string) {
-		if time.Sleep(time.Second); asked() != 2*4 {
-			t.Errorf("the lobby has %d commands, want the joins and quits of four", asked())
+		if time.Sleep(time.Second); asked() != 2*2 {
+			t.Errorf("the lobby has %d commands, want the joins and quits of two", asked())
 		}
 		w.rows.Hold(false)
 		for _, answer := range quits() {
