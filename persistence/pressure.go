@@ -25,6 +25,7 @@ const (
 type pressure struct {
 	behind  bool // as said last, and far
 	far     bool
+	ingests atomic.Bool // since all was flushed last
 	holding atomic.Bool
 	holds   atomic.Uint64 // how often Pebble held writes up
 	held    atomic.Int64  // for how long, ns
@@ -53,6 +54,11 @@ func (s *Store) Behind() (behind, far bool) {
 	// not their number: small ones wait for others
 	over, memtables := m.Levels[0].Sublevels, m.MemTable.Size/uint64(s.o.Memtable)
 	p := &s.pressure
+	if m.MemTable.Count == 1 {
+		p.ingests.Store(false)
+	} else if p.ingests.Load() && memtables > 0 {
+		memtables-- // each snapshot ends one, however empty, and two may come at once
+	}
 	p.behind = memtables >= manyMemtables || over >= manyOverlaps || over > fewOverlaps && p.behind
 	p.far = over >= farOverlaps || over > manyOverlaps && p.far // full memtables pass sooner than what waits for them
 	return p.behind, p.far

@@ -1,6 +1,8 @@
 package persistence
 
 import (
+	"bytes"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -15,7 +17,7 @@ type gated struct {
 }
 
 func (g gated) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
-	if len(name) > 4 && name[len(name)-4:] == ".sst" {
+	if strings.HasSuffix(name, ".sst") && !strings.Contains(name, stagedDir) {
 		g.gate.RLock()
 		defer g.gate.RUnlock()
 	}
@@ -78,6 +80,28 @@ func TestBehind(t *testing.T) {
 	until(t, "the disk has caught up", func() bool { behind, far := s.Behind(); return !behind && !far })
 	if times, took := s.Held(); times == 0 || took == 0 || s.Holding() {
 		t.Errorf("held up %d times, for %v", times, took)
+	}
+}
+
+// A core takes two snapshots at a time when another one is drained. Commands must go on meanwhile.
+func TestSnapshotsPutNoStoreBehind(t *testing.T) {
+	var gate sync.RWMutex
+	src, s := openMem(t), openOn(t, gated{vfs.NewMem(), &gate}, "data")
+	if err := s.db.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	gate.Lock()
+	defer gate.Unlock()
+	for group := uint32(1); group <= 2; group++ {
+		seeded(t, src, group, 10, 20)
+		seeded(t, s, group, 10, 10)
+		staged, err := s.Receive(bytes.NewReader(send(t, src, group)))
+		if err == nil {
+			err = s.Ingest(staged, 50, 0, 5)
+		}
+		if behind, _ := s.Behind(); behind || err != nil {
+			t.Fatalf("after %d snapshots: behind %v, %v", group, behind, err)
+		}
 	}
 }
 

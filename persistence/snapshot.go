@@ -248,6 +248,7 @@ func (s *Store) excise(t *Staged) (err error) {
 			err = s.broken(asError(p), "ingesting a snapshot")
 		}
 	}()
+	s.pressure.ingests.Store(true)
 	from, to := groupSpan(t.Group)
 	if _, err := s.db.IngestAndExcise(context.Background(), t.paths, nil, nil, pebble.KeyRange{Start: from, End: to}); err != nil {
 		return s.broken(err, "ingesting a snapshot")
