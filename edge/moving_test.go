@@ -76,10 +76,10 @@ func TestCommandsThatDoNotWaitForTheNextLeader(t *testing.T) {
 		c.home[gameShard].sync(true)
 		quit := ann.send(commandOf(t, `"room.quit":{"room":"game:1"}`))
 		synctest.Wait()
-		c.handOver(func() {
-			has(t, asJSON(ann.reply(quit)), `"MOVING"`)
-			ann.asks(`"cast":{"room":"game:1","body":1}`, `"MOVING"`)
-		})
+		var cast uint64
+		c.handOver(func() { cast = ann.send(commandOf(t, `"cast":{"room":"game:1","body":1}`)) })
+		has(t, asJSON(ann.reply(quit)), `"MOVING"`)
+		has(t, asJSON(ann.reply(cast)), `"MOVING"`)
 		ann.asks(`"room.get":{"room":"game:1"}`, `"user":"ann"`)
 	})
 }
