@@ -175,8 +175,9 @@ func moved(m *link.Down) bool {
 // undecided reports an answer that says that the shard has closed before a command was committed.
 func undecided(m *link.Down) bool { return m.GetActed().GetCode() == link.Code_UNKNOWN_OUTCOME }
 
-// upSoon sends a question now, or when the shard can be reached while the call lives. Reads, attaches and what has a
-// client id are sent again when the shard's core has gone before it has answered.
+// upSoon sends a question now, or when the shard can be reached while the call lives. It is sent again when the shard's
+// core has gone before it has answered, unless it might be done twice: an act of a user, an enter, or a command for a
+// room without a client id.
 func (h *hub) upSoon(n uint32, call uint64, m *link.Up) {
 	if a := m.GetAttach(); a != nil {
 		if s := h.edge.sockets.byConn(a.Conn); s == nil || s.phase() >= closing {

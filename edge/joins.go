@@ -34,6 +34,7 @@ func (h *hub) queueJoin(m *joining) {
 }
 
 // sendJoins sends those whose turn it is, and those who have waited too long: only the room knows whom it may refuse.
+// They wait as long as a crowd of connects does, since clients give both the same time.
 func (h *hub) sendJoins(q *joinQueue) {
 	for len(q.waiting) > 0 && (q.asked < joinsAtOnce || h.edge.clock()-q.waiting[0].since >= crowdOver) {
 		m := q.waiting[0]
