@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors"
 	"muster/actors/link"
 	muster "muster/clients/go"
@@ -77,33 +79,44 @@ func TestGhostAudit(t *testing.T) {
 	var ann actors.Explained
 	must(0, json.Unmarshal(awaitAPI(patient(t), t, nodes[0], "GET", "/v1/explain/ann", "", `"live"`), &ann))
 	its := ann.State.Sessions[len(ann.State.Sessions)-1]
-	nodes[1].Forge(shardOf("ann"), &link.Up{Body: &link.Up_Detach{Detach: &link.Detach{
-		App: auth.DefaultApp, User: "ann", Session: its.Session, Conn: its.Conn,
-		Attempt: its.Attempt, Cause: link.Cause_BYE,
-	}}})
-	nodes[1].Forge(shardOf("bob"), &link.Up{Body: &link.Up_Attach{Attach: &link.Attach{
-		App: auth.DefaultApp, User: "bob", Session: strings.Repeat("0", 32), Device: "none", Class: 1, Conn: 1 << 50,
-	}}})
+	forged := map[string]*link.Up{
+		"ann": {Body: &link.Up_Detach{Detach: &link.Detach{
+			App: auth.DefaultApp, User: "ann", Session: its.Session, Conn: its.Conn,
+			Attempt: its.Attempt, Cause: link.Cause_BYE,
+		}}},
+		"bob": {Body: &link.Up_Attach{Attach: &link.Attach{
+			App: auth.DefaultApp, User: "bob", Session: strings.Repeat("0", 32),
+			Device: "none", Class: 1, Conn: 1 << 50,
+		}}},
+	}
+	// A shard's next leader asks the edges anew, which undoes a forgery, and a young cluster balances its leaders.
 	await(patient(t), t, func() string {
 		got := ""
 		for _, f := range audit(t, nodes[0]).Findings {
 			got += fmt.Sprintln(f.Kind, f.User, f.Shown, f.Sessions, f.Sockets)
 		}
+		for user, m := range forged {
+			if !strings.Contains(got, user) {
+				nodes[1].Forge(shardOf(user), proto.CloneOf(m))
+			}
+		}
 		if got != "unshown ann false 0 1\nghost bob true 1 0\n" {
 			return "found: " + got
 		}
-		return ""
+		return unreported(t, nodes)
 	})
-	await(patient(t), t, func() string { // whichever core leads them has found them by itself
-		metrics := ""
-		for _, n := range nodes {
-			metrics += string(awaitAPI(patient(t), t, n, "GET", "/metrics", "", "muster_audit_checked_total"))
+}
+
+// unreported names a kind of finding that no core has made by itself.
+func unreported(t *testing.T, nodes node.Cluster) string {
+	metrics := ""
+	for _, n := range nodes {
+		metrics += string(awaitAPI(patient(t), t, n, "GET", "/metrics", "", "muster_audit_checked_total"))
+	}
+	for _, kind := range []string{edge.Ghost, edge.Unshown} {
+		if !strings.Contains(metrics, `muster_audit_findings{kind="`+kind+`"} 1`) {
+			return "no metric has the " + kind
 		}
-		for _, kind := range []string{edge.Ghost, edge.Unshown} {
-			if !strings.Contains(metrics, `muster_audit_findings{kind="`+kind+`"} 1`) {
-				return "no metric has the " + kind
-			}
-		}
-		return ""
-	})
+	}
+	return ""
 }
