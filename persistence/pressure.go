@@ -19,6 +19,8 @@ const (
 	fewOverlaps   = 6 // with which the store is not behind any more
 	farOverlaps   = 12
 	earlyHelp     = 4 // a second compaction runs from so many on
+
+	snapshotYields = time.Second // at most: under steady load a replica must still catch up
 )
 
 // pressure notes how far behind the store is.
@@ -62,6 +64,15 @@ func (s *Store) Behind() (behind, far bool) {
 	p.behind = memtables >= manyMemtables || over >= manyOverlaps || over > fewOverlaps && p.behind
 	p.far = over >= farOverlaps || over > manyOverlaps && p.far // full memtables pass sooner than what waits for them
 	return p.behind, p.far
+}
+
+// awaitCompactions has a snapshot wait while level 0 is deep. Each one adds to that, however small it is, and cancels
+// the compactions that it overlaps: a row of them would put the store behind, and have commands refused.
+func (s *Store) awaitCompactions() {
+	end := time.Now().Add(snapshotYields)
+	for s.db.Metrics().Levels[0].Sublevels >= earlyHelp && time.Now().Before(end) {
+		time.Sleep(10 * time.Millisecond)
+	}
 }
 
 // Holding says that writes are being held up because the disk does not keep up: it works all the same.

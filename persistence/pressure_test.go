@@ -105,6 +105,45 @@ func TestSnapshotsPutNoStoreBehind(t *testing.T) {
 	}
 }
 
+// noCompactions is a file system that takes flushes, and compactions only while the gate is open.
+type noCompactions gated
+
+func (g noCompactions) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
+	if c == "pebble-compaction" {
+		return gated(g).Create(name, c)
+	}
+	return g.FS.Create(name, c)
+}
+
+// A drain sends a core one snapshot after the other. They wait for compactions before commands would have to.
+func TestSnapshotsYieldToCompactions(t *testing.T) {
+	var gate sync.RWMutex
+	src, s := openMem(t), openOn(t, noCompactions{vfs.NewMem(), &gate}, "data")
+	gate.Lock()
+	defer gate.Unlock()
+	for group := uint32(1); group < 64; group++ {
+		seeded(t, src, group, 10, 20)
+		seeded(t, s, 0, 10, 10) // a group that is written to meanwhile
+		seeded(t, s, group, 10, 10)
+		begin := time.Now()
+		staged, err := s.Receive(bytes.NewReader(send(t, src, group)))
+		waited := time.Since(begin)
+		if err == nil {
+			err = s.Ingest(staged, 50, 0, 5)
+		}
+		if err == nil {
+			err = s.db.Flush()
+		}
+		if behind, _ := s.Behind(); behind || err != nil {
+			t.Fatalf("after %d snapshots, of which none has waited: behind %v, %v", group, behind, err)
+		}
+		if waited >= snapshotYields {
+			return
+		}
+	}
+	t.Fatal("level 0 has never been deep")
+}
+
 func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(20 * time.Second); !ok(); time.Sleep(time.Millisecond) {

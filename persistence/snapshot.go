@@ -80,6 +80,7 @@ type Staged struct {
 
 // Receive reads a snapshot's stream, no byte more, and stages its rows. ErrBackup if
 // the stream is cut off, damaged or cannot be read: nothing stays on the disk then. A disk that fails fails the store.
+// It may wait a second for compactions.
 func (s *Store) Receive(r io.Reader) (*Staged, error) {
 	sr := &streamReader{r: r}
 	if err := sr.begin(streamSnapshot); err != nil {
@@ -96,7 +97,11 @@ func (s *Store) Receive(r io.Reader) (*Staged, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.stage(h, sr)
+	t, err := s.stage(h, sr)
+	if err == nil {
+		s.awaitCompactions()
+	}
+	return t, err
 }
 
 // stage writes the rows that follow a group's head into files.
