@@ -17,6 +17,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
+	"github.com/danielgtaylor/huma/v2/yaml"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"golang.org/x/sync/errgroup"
@@ -333,12 +334,14 @@ func (a *API) serveOpenAPI() error {
 	if err != nil {
 		return err
 	}
-	asYAML, err := a.huma.OpenAPI().YAML()
-	if err != nil {
-		return err
-	}
+	// The conversion to YAML takes longer than the rest of New, so it waits for the first request.
+	serveYAML := sync.OnceValue(func() http.HandlerFunc {
+		var asYAML bytes.Buffer
+		_ = yaml.Convert(&asYAML, bytes.NewReader(asJSON)) // fails only on invalid JSON
+		return static("application/openapi+yaml", asYAML.Bytes())
+	})
 	a.mux.HandleFunc("GET /v1/openapi.json", static("application/openapi+json", asJSON))
-	a.mux.HandleFunc("GET /v1/openapi.yaml", static("application/openapi+yaml", asYAML))
+	a.mux.HandleFunc("GET /v1/openapi.yaml", func(w http.ResponseWriter, r *http.Request) { serveYAML()(w, r) })
 	return nil
 }
 
