@@ -74,6 +74,10 @@ PURE := $(addprefix ./actors/,chat core directory/... lobby match presence room 
 SIMULATORS := ^Test(Sim|Sim(Failover|Deposed|TurnsRed)|(Injected)?Bugs|(Table)?Histories|OutboxModel)$$
 # Tests that repeat a simulator with injected bugs, or that idle through hours of virtual time:
 REPETITIVE := ^Test((Several|Injected)Bugs|EndedRoomLeavesNothing|HidingIsAGoodbye)$$
+# Tests that reopen a copy of the store hundreds of times:
+EXHAUSTIVE := ^Test(Crash|DamagedFiles)$$
+# By default, each test binary with the race detector sleeps for a second before it exits.
+RACE := CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 
 ## test: everything that a change must pass
 test: check integration e2e
@@ -85,18 +89,18 @@ check: lint $(RUNNER)
 	$(call gotest,check) -short -skip '^TestGeneratedFilesAreCurrent$$' $(FAST)
 	$(call gotest,story) -run '^TestStory$$' ./node
 
-# Package node runs alone, because its tests keep both processors busy.
+# Package node runs alone, because its tests keep both processors busy. -p 3: several of the other packages mostly wait.
 # -cpu 1: in virtual time the race detector crashes when two threads fire timers at once (golang/go#78156).
 ## integration: nodes, storage, the SDKs, all seeds, and the race detector
 integration: packages $(RUNNER) $(MODULES) $(CONSOLE) $(PUSHER)
 	$(call gotest,node) -parallel 6 ./node
-	$(call gotest,integration) -parallel 6 $(call except,./...,$(FAST) ./node ./lab/e2e/...) $(PURE)
+	$(call gotest,integration) -p 3 -parallel 6 $(call except,./...,$(FAST) ./node ./lab/e2e/...) $(PURE)
 	$(call gotest,seeds) -run 'Sim$$' ./actors ./edge ./clients/go
-	CGO_ENABLED=1 $(call gotest,race-actors) -race -short -cpu 1 -skip '$(REPETITIVE)' \
+	$(RACE) $(call gotest,race-actors) -race -short -cpu 1 -skip '$(REPETITIVE)' \
 	  $(call except,./actors/... ./edge/... ./clients/...,$(PURE))
-	CGO_ENABLED=1 $(call gotest,race-cluster) -race -short -parallel 6 -skip '$(SIMULATORS)' \
-	  ./cluster/... ./persistence/... ./actors/presence
-	CGO_ENABLED=1 $(call gotest,race-node) -race -parallel 2 ./node/...
+	$(RACE) $(call gotest,race-cluster) -race -short -p 3 -parallel 6 -skip '$(SIMULATORS)|$(EXHAUSTIVE)' \
+	  ./persistence/... ./cluster/... ./actors/presence
+	$(RACE) $(call gotest,race-node) -race -parallel 2 ./node/...
 	cd clients/js && npm test
 	cd edge/console && npm test
 

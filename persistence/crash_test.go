@@ -139,7 +139,7 @@ func crashEverywhere(t *testing.T, steps []step, want []model, seed uint64) (cra
 // It runs in a process of its own: the stores that failed cannot be closed.
 func TestFaults(t *testing.T) {
 	if os.Getenv("MUSTER_TEST_FAULTS") == "" {
-		cmd := exec.Command(os.Args[0], "-test.run", "^TestFaults$", "-test.v")
+		cmd := exec.Command(os.Args[0], "-test.run", "^TestFaults$", "-test.v", fmt.Sprint("-test.short=", testing.Short()))
 		cmd.Env = append(os.Environ(), "MUSTER_TEST_FAULTS=1")
 		out, err := cmd.CombinedOutput()
 		if err != nil || !strings.Contains(string(out), "faults were reported") {
@@ -148,6 +148,10 @@ func TestFaults(t *testing.T) {
 		return
 	}
 	watchedTests[t] = true // as if: here goroutines stay
+	stride := 1
+	if testing.Short() { // the race detector's run samples the operations; the full run fails each one
+		stride = 5
+	}
 	steps := script(t)
 	want := models(steps)
 	for _, fault := range []struct {
@@ -158,7 +162,7 @@ func TestFaults(t *testing.T) {
 	}{{"EIO once", syscall.EIO, ErrFailed, false}, {"disk full from there on", syscall.ENOSPC, ErrDiskFull, true}} {
 		t.Run(fault.name, func(t *testing.T) {
 			reported, quiet := 0, 0
-			for i := int64(0); ; i++ {
+			for i := int64(0); ; i += int64(stride) {
 				mem := memdisk.New()
 				f := &faultAt{at: i, err: fault.err, on: fault.on}
 				told, code, at := runFaulty(t, mem, f, steps)
@@ -181,7 +185,7 @@ func TestFaults(t *testing.T) {
 				}
 			}
 			t.Logf("%d faults were reported, %d did no harm", reported, quiet)
-			if reported < 60 {
+			if reported < 60/stride {
 				t.Error("too few faults: the injector does not see the store's writes")
 			}
 		})
