@@ -38,6 +38,7 @@ var rules = map[string]rule{
 	"actors/presence": {module: []string{"actors/core", "node/config", "clients/wire"}},
 	"actors/room":     {module: []string{"actors/core"}},
 	"actors/link": {
+		module:     []string{"clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/cespare/xxhash"},
 	},
 	"actors": {

@@ -3,8 +3,6 @@ package actors
 import (
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/room"
@@ -145,9 +143,7 @@ func userReply(k presence.Key, up *link.Up, r presence.Reply) *link.Down {
 			out.Contact = &link.ContactRow{}
 			contactRow(out.Contact, r.Relation)
 		}
-		if r.Wire != nil {
-			out.Reply, _ = proto.Marshal(r.Wire) // its texts came as UTF-8
-		}
+		out.Reply = r.Wire
 		return &link.Down{Body: &link.Down_Acted{Acted: out}}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
@@ -97,9 +98,10 @@ func pinRow(id []byte, app, user string) core.Row {
 func (s *shardActor) askQuick(h heldFind, now time.Time) {
 	find, pin := h.ask.GetFind(), &directory.Pin{}
 	q := find.GetQuick()
+	encoded, _ := proto.Marshal(q.Join) // for the stored digest; its strings were validated as UTF-8
 	var id [16]byte
 	copy(id[:], q.Id)
-	at, asked, no := pinRow(id[:], h.ask.App, find.User), digest(string(q.Join)), directory.Refusal{}
+	at, asked, no := pinRow(id[:], h.ask.App, find.User), digest(string(encoded)), directory.Refusal{}
 	switch known, age := (ownRows{s, pins}).Get(at, pin), now.Sub(row.IDTime(id)); {
 	case age > pinAge || age < -pinAhead:
 		no = directory.Refusal{Code: core.IDExpired, Message: "the timestamp in client_id is too far from server time"}
@@ -130,8 +132,8 @@ func (s *shardActor) repin(h heldFind, at core.Row, pin *directory.Pin, now time
 		s.node.stats.QuickRefused.Add(1)
 		pin.Refused = append(pin.Refused, pin.Room)
 	}
-	find, join := h.ask.GetFind(), &wire.RoomJoin{}
-	_ = proto.Unmarshal(find.GetQuick().Join, join) // else it has no kind
+	find := h.ask.GetFind()
+	join := cmp.Or(find.GetQuick().Join, &wire.RoomJoin{})
 	pin.Room, no = s.directory.Pick(now, &directory.Seeker{
 		App: h.ask.App, User: find.User, Join: join, Refused: pin.Refused,
 		Preview: func(room string) (*wire.ListedLobby, directory.Refusal) {

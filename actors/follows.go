@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
@@ -77,9 +75,8 @@ func (s *shardActor) follow(e core.Edge, f *link.Follow) {
 	if f.GetUser() == "" {
 		return
 	}
-	b, _ := proto.Marshal(push)
 	answer := &link.Down{Body: &link.Down_Following{Following: &link.Following{
-		Call: f.GetCall(), App: f.GetApp(), User: f.GetUser(), Push: b,
+		Call: f.GetCall(), App: f.GetApp(), User: f.GetUser(), Push: push,
 	}}}
 	if uncommitted {
 		s.reads = append(s.reads, heldRead{s.seq, e, answer})

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/actorstest"
 	"muster/actors/link"
@@ -259,9 +258,7 @@ func (e *testEdge) take(p *port, d *link.Down) {
 		}
 		e.told = append(e.told, fmt.Sprintf("close %s/%d %d", b.Close.User, b.Close.Conn, b.Close.Code))
 	case *link.Down_Said:
-		push := &wire.Push{}
-		_ = proto.Unmarshal(b.Said.Push, push)
-		e.entries = append(e.entries, push.Messages...)
+		e.entries = append(e.entries, b.Said.Push.GetMessages()...)
 	case *link.Down_Admission:
 		e.told = append(e.told, fmt.Sprintf("%s expels %v", b.Admission.Room, b.Admission.Expelled))
 	case *link.Down_Again:

@@ -3,11 +3,8 @@ package actors
 import (
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/clients/wire"
 )
 
 func conn(e presence.Edge, id uint64) presence.Conn {
@@ -111,11 +108,7 @@ func act(e presence.Edge, a *link.Act) presence.Input {
 	case *link.Act_Erase:
 		return presence.Erase{Naming: a.GetNaming(), Messages: a.GetMessages()}
 	case *link.Act_Command:
-		in := presence.Command{Session: session, Conn: c, Wire: &wire.Command{}}
-		if proto.Unmarshal(w.Command, in.Wire) != nil {
-			return nil
-		}
-		return in
+		return presence.Command{Session: session, Conn: c, Wire: w.Command}
 	case *link.Act_Purge:
 		return presence.Purge{Epoch: w.Purge}
 	case *link.Act_Import:

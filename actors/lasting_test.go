@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
@@ -30,9 +28,8 @@ func (e *testEdge) tellAs(user, room string, c *wire.Command) uint64 {
 
 // roomAct is a command for a room, with a new client id.
 func (e *testEdge) roomAct(user, room string, c *wire.Command) *link.Act {
-	said, _ := proto.Marshal(c)
 	id := binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixMilli())<<16)
-	a := &link.Act{Call: e.call(), App: app, User: user, Room: room, What: &link.Act_Command{Command: said}}
+	a := &link.Act{Call: e.call(), App: app, User: user, Room: room, What: &link.Act_Command{Command: c}}
 	a.Id = binary.BigEndian.AppendUint64(id, a.Call)
 	return a
 }
@@ -41,12 +38,11 @@ func (e *testEdge) roomAct(user, room string, c *wire.Command) *link.Act {
 func (e *testEdge) replied(call uint64) *wire.Reply {
 	e.t.Helper()
 	synctest.Wait()
-	r := &wire.Reply{}
-	if d := e.answer(call); d.GetActed().GetCode() != link.Code_OK ||
-		proto.Unmarshal(d.GetActed().GetReply(), r) != nil {
+	d := e.answer(call)
+	if d.GetActed().GetCode() != link.Code_OK {
 		e.t.Fatalf("call %d: %v", call, d)
 	}
-	return r
+	return d.GetActed().GetReply()
 }
 
 // A page has what was asked for before it, though none of that was stored yet when it was read.

@@ -46,8 +46,7 @@ func listedWrites(w []Write, k core.Key, l *chat.Listing) []Write {
 }
 
 func listing(k core.Key, l *chat.Listing) *link.Listing {
-	encoded, _ := proto.Marshal(l.Row) // its texts came as UTF-8
-	return &link.Listing{App: k.App, Room: k.User, Row: encoded, Seated: l.Seated}
+	return &link.Listing{App: k.App, Room: k.User, Row: l.Row, Seated: l.Seated}
 }
 
 // announceListing tells the directory of a change that is committed.

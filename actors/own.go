@@ -131,11 +131,11 @@ func toldInput(t *link.Transfer) *chat.Input {
 
 // ownCommand is what a client, or the application, asks of such an actor.
 func ownCommand(act *link.Act) (in chat.Input, ok bool) {
-	in = chat.Input{User: act.GetUser(), Backend: act.GetSession() == "", Wire: &wire.Command{}}
+	in = chat.Input{User: act.GetUser(), Backend: act.GetSession() == "", Wire: act.GetCommand()}
 	in.Unwilling, in.Friends, in.Pages = act.GetUnwilling(), act.GetFriends(), int(act.GetPages())
 	in.Attributes, in.Party = act.GetAttributes(), companions(act)
-	if proto.Unmarshal(act.GetCommand(), in.Wire) != nil {
-		return in, false
+	if in.Wire == nil {
+		in.Wire = &wire.Command{} // which every actor rejects as unknown
 	}
 	if v := act.GetViewers(); v != nil {
 		in.Viewers = &chat.Viewers{Everyone: v.Everyone, But: v.But, Invisible: v.Invisible}
@@ -152,8 +152,10 @@ func ownCommand(act *link.Act) (in chat.Input, ok bool) {
 			in.Digest = digest(string((&wire.Command{Method: m}).AppendJSON(nil)))
 		}
 	}
-	// the same message, whatever the check says again
-	if w := wire.WrittenBy(in.Wire); w != nil && act.GetBody() != "" {
+	// The digest is of the original, so a retry is the same message whatever the moderation hook returns for it.
+	if act.GetBody() != "" && wire.WrittenBy(in.Wire) != nil {
+		in.Wire = proto.CloneOf(in.Wire) // the edge node still holds the command, and may send it again
+		w := wire.WrittenBy(in.Wire)
 		*w.Body, *w.Preview = act.Body, act.Preview
 	}
 	return in, !once || len(act.GetId()) == len(in.ID)
@@ -173,10 +175,7 @@ func acted(m *link.Up, r chat.Reply) *link.Down {
 	}
 	out := &link.Acted{
 		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
-		Refused: r.Refused, Data: r.Data,
-	}
-	if r.Wire != nil {
-		out.Reply, _ = proto.Marshal(r.Wire) // its texts came as UTF-8
+		Refused: r.Refused, Data: r.Data, Reply: r.Wire,
 	}
 	return &link.Down{Body: &link.Down_Acted{Acted: out}}
 }
@@ -272,8 +271,7 @@ func (s *shardActor) ownEffects(a *activation, m *ownInput, out *chat.Output) *e
 }
 
 func said(a *activation, user string, p *wire.Push) *link.RoomSaid {
-	push, _ := proto.Marshal(p) // its texts came as UTF-8
-	m := &link.RoomSaid{App: a.key.App, User: user, Push: push}
+	m := &link.RoomSaid{App: a.key.App, User: user, Push: p}
 	if r, ok := a.own().Actor.(*chat.Room); ok {
 		m.Room, m.Large = a.key.User, r.Large()
 	}

@@ -144,8 +144,7 @@ func (s *talkSim) checkLog(room string) {
 	}
 	for _, m := range s.messages {
 		for _, call := range m.calls {
-			r := &wire.Reply{}
-			_ = proto.Unmarshal(s.edges[0].answer(call).GetActed().GetReply(), r) // none: no offset
+			r := s.edges[0].answer(call).GetActed().GetReply() // none: no offset
 			if offset := r.GetSend().GetOffset(); m.act.Room == room && offset != 0 && offset != at[m.body] {
 				s.fail("%s was acknowledged as entry %d of %s, and is at %d", m.body, offset, room, at[m.body])
 			}
@@ -164,7 +163,7 @@ func (s *talkSim) checkLists(room string) {
 	e := s.edges[0]
 	ask := &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: &wire.RoomMembers{}}}
 	members := e.replied(e.tell(room, ask)).GetRoomMembers().GetMembers()
-	list, _ := proto.Marshal(&wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}})
+	list := &wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}}
 	for i := range 4 {
 		user := simUser(i)
 		has := e.replied(e.act(user, &link.Act{List: true, What: &link.Act_Command{Command: list}})).GetConversations()

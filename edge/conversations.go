@@ -117,12 +117,12 @@ func (h *hub) commandConversations(s *socket, c *wire.Command) *request.Fault {
 // listSaid takes what a user's list says of a conversation: that it is new, or how it is kept.
 func (h *hub) listSaid(m *link.RoomSaid, push *wire.Push) {
 	room := m.Joined
-	for _, c := range push.Conversations {
+	for _, c := range push.GetConversations() {
 		room = c.Room
 	}
 	for _, s := range h.edge.sessionsOf(presence.Key{App: m.App, User: m.User}) {
 		switch {
-		case push.Ticket != nil && s.confined() == nil && s.phase() < closing:
+		case push.GetTicket() != nil && s.confined() == nil && s.phase() < closing:
 			s.push(push)
 		case !s.has(isConversing) || s.phase() >= closing || !s.confined().Has(room):
 		case m.Joined != "":

@@ -3,6 +3,8 @@ package edge
 import (
 	"context"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/clients/wire"
 	"muster/edge/auth"
 	"muster/edge/pass"
@@ -25,6 +27,7 @@ func (e *Edge) verify(token string) (auth.Claims, error) {
 
 // answerSigned signs what a lobby says of a member. The key may have to be fetched, which no hub waits for.
 func (s *socket) answerSigned(r *wire.Reply) {
+	r = proto.CloneOf(r) // its body belongs to the link message
 	if err := s.edge.passes.Sign(context.Background(), s.user.key.App, r.GetLobbyToken()); err != nil {
 		s.refuse(r.Id, wire.CodeNotReady, err.Error(), retryMoving)
 		return

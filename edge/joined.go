@@ -25,7 +25,7 @@ func (h *hub) answerRoom(s *socket, r *wire.Reply) {
 	case r.GetLobbyToken() != nil:
 		go s.answerSigned(r)
 	default:
-		s.confined().Narrow(r.GetLobbyMine())
+		s.confined().Narrow(r)
 		h.answer(s, r)
 	}
 }

@@ -20,15 +20,14 @@ type roomBatch struct {
 
 // said passes on what a room that lasts, or a list of conversations, has to say.
 func (h *hub) said(n uint32, m *link.RoomSaid) {
-	push := &wire.Push{}
-	_ = proto.Unmarshal(m.Push, push) // a core writes it
+	push := m.Push
 	key := presence.Key{App: m.App, User: m.Room}
 	switch {
 	case m.Room == "":
 		h.listSaid(m, push)
-	case len(push.Cast) > 0:
+	case len(push.GetCast()) > 0:
 		h.cast(n, key, push.Cast[0])
-	case len(push.Append) > 0:
+	case len(push.GetAppend()) > 0:
 		h.say(key)
 		h.showPiece(n, key, push)
 	case m.Withheld:
@@ -44,7 +43,7 @@ func (h *hub) said(n uint32, m *link.RoomSaid) {
 			h.sayAlone(key, user, cast)
 		}
 	default:
-		h.batch(key, m, push.Messages)
+		h.batch(key, m, push.GetMessages())
 	}
 }
 
@@ -64,7 +63,7 @@ func (h *hub) batch(key presence.Key, m *link.RoomSaid, entries []*wire.RoomMess
 		h.sayLater()
 	}
 	b := h.batches[key]
-	b = roomBatch{append(b.messages, entries...), b.bytes + len(m.Push), m.Large, b.traced}
+	b = roomBatch{append(b.messages, entries...), b.bytes + proto.Size(m.Push), m.Large, b.traced}
 	if h.traces.fanout != nil {
 		b.traced = append(b.traced, h.traces.fanout)
 	}

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/request"
@@ -25,7 +27,16 @@ type lobbyLists struct {
 	of      map[*socket]map[string]*listWatch // by name
 }
 
-type listKey struct{ app, query string }
+type listKey struct {
+	app   string
+	query [sha256.Size]byte
+}
+
+// checksum identifies a query or a page by its contents.
+func checksum(m proto.Message) [sha256.Size]byte {
+	encoded, _ := proto.Marshal(m) // its strings were validated as UTF-8
+	return sha256.Sum256(encoded)
+}
 
 type listWatch struct {
 	s    *socket
@@ -56,13 +67,11 @@ func (s *socket) listLobbies(id uint64, m *wire.LobbyList) *wire.Error {
 	if bad := notFound(a); bad != nil {
 		return bad
 	}
-	page := request.LobbyPage(a)
-	page.Watch = m.Watch
-	s.reply(&wire.Reply{Id: id, Body: &wire.Reply_LobbyList{LobbyList: page}})
+	s.reply(&wire.Reply{Id: id, Body: &wire.Reply_LobbyList{LobbyList: request.LobbyPage(a, m.Watch)}})
 	if m.Watch == "" || m.End {
 		return nil
 	}
-	w := &listWatch{s, m.Watch, listKey{app, string(request.Query(m))}, sha256.Sum256(a.GetFound().GetPage())}
+	w := &listWatch{s, m.Watch, listKey{app, checksum(request.Query(m))}, checksum(a.GetFound().GetPage())}
 	if e.lists.add(e, w) {
 		go e.followList(w.list, m)
 	}
@@ -140,7 +149,7 @@ func (e *Edge) followList(list listKey, m *wire.LobbyList) {
 
 // tellPage tells those who have another page. Who does not keep up gets a later one.
 func (e *Edge) tellPage(watches []*listWatch, a *link.Answer) {
-	sum, byName := sha256.Sum256(a.GetFound().GetPage()), map[string]*broadcast{}
+	sum, byName := checksum(a.GetFound().GetPage()), map[string]*broadcast{}
 	for _, w := range watches {
 		if w.s.phase() >= closing {
 			e.lists.end(e, w.s, w.name)
@@ -150,9 +159,7 @@ func (e *Edge) tellPage(watches []*listWatch, a *link.Answer) {
 			continue
 		}
 		if byName[w.name] == nil {
-			page := request.LobbyPage(a)
-			page.Watch = w.name
-			byName[w.name] = newBroadcast(&wire.Push{Lobbies: page})
+			byName[w.name] = newBroadcast(&wire.Push{Lobbies: request.LobbyPage(a, w.name)})
 		}
 		w.told = sum
 		e.lists.show(w, byName[w.name])

@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/clients/wire"
@@ -184,7 +182,7 @@ func TestLeaveRoomEnteredBefore(t *testing.T) {
 
 // said has the room's core say something to all who are there, or to one user.
 func (k *kept) said(room, user string, m *wire.RoomMessage) {
-	push, _ := proto.Marshal(&wire.Push{Messages: []*wire.RoomMessage{m}})
+	push := &wire.Push{Messages: []*wire.RoomMessage{m}}
 	said := &link.RoomSaid{App: "default", Room: room, User: user, Push: push}
 	k.core.say(roomShard(presence.Key{App: said.App, User: room}), &link.Down{Body: &link.Down_Said{Said: said}})
 }

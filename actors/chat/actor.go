@@ -64,6 +64,8 @@ type Tell struct {
 
 // Output is what the caller must do: make Puts durable, all or none, with Tells, then tell those who are there of Said,
 // and the user alone of Alone and Joined, then answer. Puts are to be encoded before the next step.
+// Replies and pushes are sent by pointer, so they must not share anything that a later step modifies. For the same
+// reason a step must not modify Input.Wire.
 type Output struct {
 	Puts    []core.Put
 	Tells   []Tell

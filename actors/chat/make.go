@@ -111,7 +111,8 @@ func (s *step) state() *wire.RoomState {
 func (s *step) snapshot() *wire.RoomState {
 	me := s.member(s.in.User)
 	r := &wire.RoomState{
-		Room: s.id, Members: s.head.Members, Role: me.role().word(), Settings: s.settings,
+		Room: s.id, Members: s.head.Members, Role: me.role().word(),
+		Settings: proto.CloneOf(s.settings), // the reply outlives the step, and room.set changes them in place
 		Document: s.document(me.role()), Asking: me.Asking, MutedUntil: s.ahead(me.MutedUntil),
 	}
 	if s.reads(me) {

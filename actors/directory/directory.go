@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -63,7 +64,7 @@ type entry struct {
 }
 
 type page struct {
-	encoded []byte
+	lobbies *wire.LobbyPage
 	changes uint64
 	at      time.Time
 }
@@ -144,9 +145,9 @@ func (d *Directory) listOf(app, kind string) *list {
 }
 
 func (d *Directory) change(s *source, m *link.Listing) {
-	key, l, row := core.Key{App: m.App, User: m.Room}, d.listOf(m.App, wire.KindOf(m.Room)), &wire.ListedLobby{}
+	key, l, row := core.Key{App: m.App, User: m.Room}, d.listOf(m.App, wire.KindOf(m.Room)), m.Row
 	delete(s.unsaid, key)
-	if len(m.Row) == 0 || proto.Unmarshal(m.Row, row) != nil {
+	if row == nil {
 		delete(s.lobbies, key)
 		l.remove(m.Room)
 		return
@@ -198,14 +199,13 @@ func (l *list) unindex(e *entry) {
 	}
 }
 
-// Page answers an encoded wire.LobbyList with an encoded wire.LobbyPage, which must not be changed. fresh: it had to be
-// worked out.
-func (d *Directory) Page(now time.Time, app string, asked []byte) (encoded []byte, fresh bool, _ Refusal) {
-	m := &wire.LobbyList{}
-	_ = proto.Unmarshal(asked, m) // else it has no kind
+// Page returns a page of a lobby list. The page is cached and must not be modified. fresh reports a cache miss.
+func (d *Directory) Page(now time.Time, app string, m *wire.LobbyList) (_ *wire.LobbyPage, fresh bool, _ Refusal) {
+	m = cmp.Or(m, &wire.LobbyList{})
+	asked, _ := proto.Marshal(m) // the cache key; its strings were validated as UTF-8
 	l := d.listOf(app, m.Kind)
 	if p, known := l.pages[string(asked)]; known && (p.changes == l.changes || now.Sub(p.at).Abs() < shared) {
-		return p.encoded, false, Refusal{}
+		return p.lobbies, false, Refusal{}
 	}
 	d.owed, d.paged = max(d.owed-now.Sub(d.paged).Abs(), 0), now
 	q, err := query.Parse(m)
@@ -217,12 +217,12 @@ func (d *Directory) Page(now time.Time, app string, asked []byte) (encoded []byt
 	}
 	lobbies, visits := l.candidates(q, false)
 	d.owed += visit * time.Duration(visits)
-	encoded, _ = proto.Marshal(q.Page(lobbies))
+	result := q.Page(lobbies)
 	if l.pages == nil || len(l.pages) == maxPages {
 		l.pages = map[string]page{}
 	}
-	l.pages[string(asked)] = page{encoded, l.changes, now}
-	return encoded, true, Refusal{}
+	l.pages[string(asked)] = page{result, l.changes, now}
+	return result, true, Refusal{}
 }
 
 // Refusal says why there is no answer. The zero value says that there is one.

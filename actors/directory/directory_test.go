@@ -45,8 +45,7 @@ func newWorld() *world {
 }
 
 func listing(room string, row *wire.ListedLobby, seated ...string) *link.Listing {
-	encoded, _ := proto.Marshal(row)
-	return &link.Listing{App: "app", Room: room, Row: encoded, Seated: seated}
+	return &link.Listing{App: "app", Room: room, Row: proto.CloneOf(row), Seated: seated}
 }
 
 func (w *world) send(l *leader, all ...*link.Listed) {
@@ -98,11 +97,9 @@ func (w *world) second(lost func() bool) {
 }
 
 func (w *world) page(m *wire.LobbyList) (page *wire.LobbyPage, fresh bool, no Refusal) {
-	m.Kind, page = "game", &wire.LobbyPage{}
-	asked, _ := proto.Marshal(m)
-	encoded, fresh, no := w.Page(w.now, "app", asked)
-	_ = proto.Unmarshal(encoded, page)
-	return page, fresh, no
+	m.Kind = "game"
+	page, fresh, no = w.Page(w.now, "app", m)
+	return cmp.Or(page, &wire.LobbyPage{}), fresh, no
 }
 
 // shown is how many seats are taken in each lobby of the list.

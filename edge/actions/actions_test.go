@@ -12,8 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/actorstest"
 	"muster/actors/chat"
 	"muster/actors/link"
@@ -45,7 +43,7 @@ func (r *rig) set(fault *bool, to bool) { r.mu.Lock(); defer r.mu.Unlock(); *fau
 func (r *rig) call(_ context.Context, up *link.Up) (*link.Down, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	act, in := up.GetAct(), &chat.Input{Backend: true, Wire: &wire.Command{}}
+	act, in := up.GetAct(), &chat.Input{Backend: true, Wire: up.GetAct().GetCommand()}
 	if r.upgrades || up.Shard != link.ShardOf(act.App, link.KindRoom, act.Room) || wire.ValidRoom(act.Room) {
 		r.t.Errorf("sent too early, to the wrong shard, or to a room that others can name: %v", up)
 	}
@@ -56,13 +54,12 @@ func (r *rig) call(_ context.Context, up *link.Up) (*link.Down, error) {
 		r.rows[act.App] = actorstest.Table{}
 	}
 	rows := r.rows[act.App]
-	_ = proto.Unmarshal(act.GetCommand(), in.Wire)
 	copy(in.ID[:], act.Id)
 	out := chat.RestoreRoom(act.Room, rows, 1).Step(time.Now(), in, rows)
 	if rows.Put(out.Puts); r.deaf {
 		return nil, errors.New("no answer")
 	}
-	reply, _ := proto.Marshal(out.Reply.Wire)
+	reply := out.Reply.Wire
 	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Code: link.Code(out.Reply.Code), Reply: reply}}}, nil
 }
 

@@ -185,8 +185,7 @@ func (f *fakeCore) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 			f.mine(up.Shard, body.Follow.App, link.KindRoom, room)
 			push.Conversations = append(push.Conversations, chat.Restore(room, f.rows(room), 1).Conversation(body.Follow.User, f.rows(room)))
 		}
-		b, _ := proto.Marshal(push)
-		down.Body = &link.Down_Following{Following: &link.Following{App: body.Follow.App, User: body.Follow.User, Push: b}}
+		down.Body = &link.Down_Following{Following: &link.Following{App: body.Follow.App, User: body.Follow.User, Push: push}}
 	case *link.Up_Room:
 		f.mine(up.Shard, body.Room.App, link.KindRoom, body.Room.Room)
 		down.Body = &link.Down_Room{Room: f.room(body.Room)}
@@ -205,10 +204,7 @@ func (f *fakeCore) rows(id string) actorstest.Table {
 
 // tell gives a command to a room that lasts, or to a list of conversations, at the time in its client id.
 func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Acted {
-	in := &chat.Input{User: a.User, Backend: a.Session == "", Wire: &wire.Command{}}
-	if err := proto.Unmarshal(a.GetCommand(), in.Wire); err != nil {
-		f.t.Error(err)
-	}
+	in := &chat.Input{User: a.User, Backend: a.Session == "", Wire: a.GetCommand()}
 	now := time.UnixMilli(1_800_000_000_000)
 	if copy(in.ID[:], a.Id) > 0 {
 		now = row.IDTime(in.ID)
@@ -230,9 +226,8 @@ func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Acted {
 	for _, t := range out.Tells {
 		f.step(chat.RestoreList, "list of "+t.To.User, now, &chat.Input{From: a.Room, Told: t.What})
 	}
-	said, _ := proto.Marshal(out.Reply.Wire)
 	r := out.Reply
-	return &link.Acted{Code: link.Code(r.Code), Message: r.Message, Reply: said, Refused: r.Refused}
+	return &link.Acted{Code: link.Code(r.Code), Message: r.Message, Reply: r.Wire, Refused: r.Refused}
 }
 
 func (f *fakeCore) step(restore func(string, core.Rows, uint64) chat.Actor, id string, now time.Time, in *chat.Input) chat.Output {

@@ -71,7 +71,7 @@ func (a *API) listLobbies(ctx context.Context, in *lobbyListRequest) (out lobbyP
 		return out, err
 	}
 	answer := a.asking(ctx).Lobbies(from.App, m)
-	return lobbyPageReply{request.LobbyPage(answer)}, notFound(answer)
+	return lobbyPageReply{request.LobbyPage(answer, "")}, notFound(answer)
 }
 
 func (a *API) findLobby(ctx context.Context, in *findRequest) (out foundReply, _ error) {

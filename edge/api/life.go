@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"google.golang.org/protobuf/proto"
 
 	"muster/clients/wire"
 )
@@ -92,7 +93,7 @@ func (a *API) joinToken(ctx context.Context, in *LastingPath) (out reply[wire.Jo
 	if err != nil {
 		return out, err
 	}
-	if out.of = r.GetLobbyToken(); a.passes.Sign(ctx, appOf(ctx), out.of) != nil {
+	if out.of = proto.CloneOf(r.GetLobbyToken()); a.passes.Sign(ctx, appOf(ctx), out.of) != nil {
 		return out, Fail(wire.CodeNotReady, time.Second, "the signing key for join tokens is not available yet")
 	}
 	return out, nil

@@ -3,8 +3,6 @@ package request
 import (
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -19,14 +17,12 @@ func TestCore(t *testing.T) {
 	if len(asks) != 1 {
 		t.Fatalf("%d questions", len(asks))
 	}
-	a, got := asks[0].GetAct(), &wire.Command{}
-	if err := proto.Unmarshal(a.GetCommand(), got); err != nil || !proto.Equal(got, c) || a.User != "ann" ||
-		a.Conn != 3 {
-		t.Errorf("asked is %v, %v", a, err)
+	if a := asks[0].GetAct(); a.GetCommand() != c || a.User != "ann" || a.Conn != 3 {
+		t.Errorf("asked is %v", a)
 	}
-	said, _ := proto.Marshal(&wire.Reply{Body: &wire.Reply_Error{Error: &wire.Error{Name: "said"}}})
+	said := &wire.Reply{Body: &wire.Reply_Error{Error: &wire.Error{Name: "said"}}}
 	for _, c := range []struct {
-		said []byte
+		said *wire.Reply
 		want string
 	}{{nil, ""}, {said, "said"}} {
 		r := l.Answer(&wire.Command{Id: 7}, &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Reply: c.said}}})

@@ -27,11 +27,11 @@ func (o Only) Check(from Caller, c *wire.Command) *Fault {
 	return Denied(Of(c).Name + ": the token is restricted to specific rooms and their users")
 }
 
-// Narrow takes out of where a user sits and waits what the bearer has nothing to do with.
-func (o Only) Narrow(mine *wire.LobbyMineReply) {
-	if o != nil && mine != nil {
-		mine.Seats = slices.DeleteFunc(mine.Seats, func(s *wire.OwnSeat) bool { return !o.Has(s.Room) })
-		mine.Tickets = nil
+// Narrow removes the seats and tickets that the token does not cover from a reply to lobby.mine.
+func (o Only) Narrow(r *wire.Reply) {
+	if mine := r.GetLobbyMine(); o != nil && mine != nil {
+		seats := slices.DeleteFunc(slices.Clone(mine.Seats), func(s *wire.OwnSeat) bool { return !o.Has(s.Room) })
+		r.Body = &wire.Reply_LobbyMine{LobbyMine: &wire.LobbyMineReply{Seats: seats}}
 	}
 }
 

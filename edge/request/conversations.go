@@ -13,24 +13,20 @@ import (
 // ListOf asks for a user's list of conversations: which there are, and how the user keeps them. How they stand the
 // rooms know.
 func ListOf(app, user string) *link.Up {
-	said, _ := proto.Marshal(&wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}})
+	list := &wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}}
 	return &link.Up{Shard: link.ShardOf(app, link.KindUser, user), Body: &link.Up_Act{Act: &link.Act{
-		App: app, User: user, List: true, What: &link.Act_Command{Command: said},
+		App: app, User: user, List: true, What: &link.Act_Command{Command: list},
 	}}}
 }
 
 // Listed is the answer to ListOf.
 func Listed(d *link.Down) []*wire.Conversation {
-	r := &wire.Reply{}
-	_ = proto.Unmarshal(d.GetActed().GetReply(), r) // a core writes it
-	return r.GetConversations().GetConversations()
+	return slices.Clone(d.GetActed().GetReply().GetConversations().GetConversations())
 }
 
 // Followed is how rooms stand, as their core has answered.
 func Followed(f *link.Following) []*wire.Conversation {
-	push := &wire.Push{}
-	_ = proto.Unmarshal(f.GetPush(), push) // a core writes it
-	return push.Conversations
+	return slices.Clone(f.GetPush().GetConversations())
 }
 
 // Stand adds that to a user's conversations. Those that the user does not belong to any more go.
@@ -40,6 +36,7 @@ func Stand(all map[string]*wire.Conversation, followed []*wire.Conversation) {
 			delete(all, c.Room)
 			continue
 		}
+		c = proto.CloneOf(c)
 		c.Settings = all[c.Room].GetSettings()
 		all[c.Room] = c
 	}

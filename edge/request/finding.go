@@ -119,11 +119,10 @@ func (ask Ask) find(from Caller, shard uint32, what *link.Find) *link.Answer {
 }
 
 // Query is what a request for lobbies asks the directory. Equal ones have equal answers.
-func Query(m *wire.LobbyList) []byte {
+func Query(m *wire.LobbyList) *wire.LobbyList {
 	m = proto.CloneOf(m)
 	m.Watch = ""
-	encoded, _ := proto.Marshal(m) // its texts came as UTF-8
-	return encoded
+	return m
 }
 
 // Lobbies asks for a page of the list.
@@ -131,11 +130,10 @@ func (ask Ask) Lobbies(app string, m *wire.LobbyList) *link.Answer {
 	return ask.find(Caller{App: app}, link.ListShard(app, m.Kind), &link.Find{What: &link.Find_List{List: Query(m)}})
 }
 
-// LobbyPage is the answer to Lobbies.
-func LobbyPage(a *link.Answer) *wire.LobbyPage {
-	page := &wire.LobbyPage{}
-	_ = proto.Unmarshal(a.GetFound().GetPage(), page) // a core writes it
-	return page
+// LobbyPage returns the page in the answer to Lobbies, labelled with the name of a watch. Its lobbies are shared.
+func LobbyPage(a *link.Answer, watch string) *wire.LobbyPage {
+	p := a.GetFound().GetPage()
+	return &wire.LobbyPage{Lobbies: p.GetLobbies(), Total: p.GetTotal(), Next: p.GetNext(), Watch: watch}
 }
 
 // Locate finds the room of a join that seeks one. If the join has one, that has refused it: see GoesOn.
@@ -148,8 +146,7 @@ func (ask Ask) Locate(from Caller, m *wire.RoomJoin) *link.Answer {
 		return ask.find(from, link.ShardOf(from.App, link.KindUser, m.Friend), friend)
 	}
 	id, _ := ClientID(m.ClientId)
-	quick := &link.Quick{Id: id[:], Refused: m.Room, Backend: from.Backend}
-	quick.Join, _ = proto.Marshal(Joining(0, m, "").GetRoomJoin()) // its texts came as UTF-8
+	quick := &link.Quick{Id: id[:], Refused: m.Room, Backend: from.Backend, Join: Joining(0, m, "").GetRoomJoin()}
 	return ask.find(from, link.ListShard(from.App, m.Quick.Kind), &link.Find{What: &link.Find_Quick{Quick: quick}})
 }
 
@@ -197,7 +194,7 @@ const others = 3
 func (ask Ask) Others(app string, m *wire.RoomJoin) []*wire.ListedLobby {
 	list := proto.CloneOf(m.Others)
 	list.Limit = others + 1
-	all := LobbyPage(ask.Lobbies(app, list)).Lobbies
+	all := slices.Clone(ask.Lobbies(app, list).GetFound().GetPage().GetLobbies())
 	all = slices.DeleteFunc(all, func(l *wire.ListedLobby) bool { return l.Room == m.Room })
 	return all[:min(len(all), others)]
 }

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"unicode/utf8"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -50,10 +48,10 @@ func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
 
 // Acked tells a room what a device has got of it. There is no answer.
 func Acked(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
-	said, _ := proto.Marshal(&wire.Command{Method: &wire.Command_Ack{Ack: &wire.Ack{Rooms: []*wire.RoomAck{at}}}})
+	ack := &wire.Command{Method: &wire.Command_Ack{Ack: &wire.Ack{Rooms: []*wire.RoomAck{at}}}}
 	return &link.Up{Shard: link.ShardOf(from.App, link.KindRoom, at.Room), Body: &link.Up_Act{Act: &link.Act{
 		App: from.App, User: from.User, Session: from.Session, Room: at.Room, Viewers: viewers,
-		What: &link.Act_Command{Command: said},
+		What: &link.Act_Command{Command: ack},
 	}}}
 }
 

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -309,8 +307,8 @@ func patch(from Caller, change string, depth int) *Fault {
 
 // Present is the JSON that goes with a refusal, such as what there is where somebody else was first; empty: none.
 func Present(d *link.Acted) string {
-	r := &wire.Reply{}
-	if d.GetCode() != link.Code_CONFLICT || proto.Unmarshal(d.GetReply(), r) != nil || r.GetRoomSet() == nil {
+	r := d.GetReply()
+	if d.GetCode() != link.Code_CONFLICT || r.GetRoomSet() == nil {
 		return d.GetData()
 	}
 	return string(r.GetRoomSet().AppendJSON(nil))

@@ -1,8 +1,6 @@
 package request
 
 import (
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -54,12 +52,11 @@ func askContacts(from Caller, c *wire.Command) *link.Up {
 	return &link.Up{Body: &link.Up_Ask{Ask: a}}
 }
 
-// forward wraps a command for the actor that owns it.
+// forward wraps a command for the actor that owns it. The command must not be modified afterwards.
 func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
-	encoded, _ := proto.Marshal(c) // cannot fail: its strings were validated as UTF-8
 	a := &link.Act{
 		App: from.App, User: from.User, Session: from.Session, Conn: from.Conn,
-		What: &link.Act_Command{Command: encoded}, Attributes: from.attributesFor(c),
+		What: &link.Act_Command{Command: c}, Attributes: from.attributesFor(c),
 	}
 	room, clientID := l.address(from, c)
 	if clientID != "" {
@@ -75,13 +72,12 @@ func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
 	return &link.Up{Body: &link.Up_Act{Act: a}}
 }
 
-// forwardedReply unwraps the owner's reply.
+// forwardedReply unwraps the owner's reply. The caller may set the result's fields, but its body is shared.
 func (l *Command) forwardedReply(c *wire.Command, d *link.Down) *wire.Reply {
-	r := &wire.Reply{}
-	if err := proto.Unmarshal(d.GetActed().GetReply(), r); err != nil || r.Body == nil {
-		return l.Done(c)
+	if body := d.GetActed().GetReply().GetBody(); body != nil {
+		return &wire.Reply{Body: body}
 	}
-	return r
+	return l.Done(c)
 }
 
 // address returns the room or pool that a request is for, and its idempotency key. Either can be empty. A pool is in
