@@ -159,6 +159,9 @@ func (r *random) ingestion() step {
 // now and then, until every kind of operation has succeeded often enough.
 func TestRandom(t *testing.T) {
 	seeds := 2
+	if testing.Short() {
+		seeds = 1
+	}
 	if v := os.Getenv("MUSTER_SEEDS"); v != "" {
 		n, _ := strconv.Atoi(v)
 		seeds = max(2, n/200)
