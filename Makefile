@@ -68,7 +68,7 @@ except  = $(filter-out $(shell $(GO) list $(2)),$(shell $(GO) list $(1)))
 # Packages whose tests need no server and wait for nothing in real time.
 FAST := . ./actors/... ./edge/... ./clients/go/... ./clients/wire/... ./cmd/...
 # State machines and codecs. They start no goroutines, so the race detector has nothing to find in them.
-PURE := $(addprefix ./actors/,chat core directory/... lobby match presence room row) ./clients/wire/... ./edge/request
+PURE := $(addprefix ./actors/,chat core directory/... lobby match occupancy presence row/...) ./clients/wire/... ./edge/request
 # The race detector slows tests down tenfold, so it skips these, and they run without it.
 # Simulators that run in a single goroutine:
 SIMULATORS := ^Test(Sim|Sim(Failover|Deposed|TurnsRed)|(Injected)?Bugs|(Table)?Histories|OutboxModel)$$
@@ -140,7 +140,7 @@ packages:
 
 ## sim: the seeded simulators, many seeds; SEEDS=n for the pure cores, SHELLS=n for what is around them, RAFT=n for the Raft host
 sim:
-	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby)?Sim$$' ./actors/presence ./actors/room ./actors/chat ./actors/directory ./actors/match
+	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/directory ./actors/match
 	MUSTER_SEEDS=$(SHELLS) $(GO) test -timeout 4h -run 'Sim$$|TestHistories$$' ./actors ./edge ./cluster/meta
 	MUSTER_SEEDS=$(RAFT) $(GO) test -timeout 8h -run 'TestSim$$' ./cluster
 
@@ -206,7 +206,7 @@ docs:
 
 ## defects: measures how soon each injected defect is found, and writes the table of docs/internals/verification.md; some ten minutes
 defects:
-	$(GO) test -p 1 -timeout 1h -count=1 -run TestVerification ./actors ./actors/chat ./actors/match ./actors/presence ./actors/room ./cluster ./cluster/bootstrap ./cluster/gossip ./cluster/meta ./edge -update
+	$(GO) test -p 1 -timeout 1h -count=1 -run TestVerification ./actors ./actors/chat ./actors/match ./actors/presence ./actors/occupancy ./cluster ./cluster/bootstrap ./cluster/gossip ./cluster/meta ./edge -update
 
 ci:
 	bash .ci/run

@@ -31,12 +31,12 @@ var rules = map[string]rule{
 		module:     []string{"actors/core", "actors/directory", "actors/link", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
-	".":               {},
-	"actors/core":     {thirdParty: []string{"google.golang.org/protobuf"}},
-	"actors/lobby":    {module: []string{"actors/core", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
-	"actors/chat":     {module: []string{"actors/core", "actors/directory/query", "actors/lobby", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
-	"actors/presence": {module: []string{"actors/core", "node/config", "clients/wire"}},
-	"actors/room":     {module: []string{"actors/core"}},
+	".":                {},
+	"actors/core":      {thirdParty: []string{"google.golang.org/protobuf"}},
+	"actors/lobby":     {module: []string{"actors/core", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
+	"actors/chat":      {module: []string{"actors/core", "actors/directory/query", "actors/lobby", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
+	"actors/presence":  {module: []string{"actors/core", "node/config", "clients/wire"}},
+	"actors/occupancy": {module: []string{"actors/core"}},
 	"actors/link": {
 		module:     []string{"clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/cespare/xxhash"},
@@ -258,7 +258,7 @@ func refuse(dir, imp string, r rule) string {
 
 func pure(dir string) bool {
 	return slices.Contains([]string{
-		"actors/core", "actors/presence", "actors/room", "actors/chat", "actors/lobby", "actors/directory",
+		"actors/core", "actors/presence", "actors/occupancy", "actors/chat", "actors/lobby", "actors/directory",
 		"actors/directory/query", "actors/match", "edge/request",
 	}, dir)
 }

@@ -9,8 +9,8 @@ import (
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 	"muster/actors/tracing"
 	"muster/clients/wire"
 )
@@ -65,7 +65,7 @@ type (
 	}
 	// roomInput is an input for a room.
 	roomInput struct {
-		in room.Input
+		in occupancy.Input
 		up *link.Up
 	}
 	// stateQuery asks a user for its state. rest is the shard actor's part.

@@ -6,7 +6,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
-	"muster/actors/room"
+	"muster/actors/occupancy"
 	"muster/actors/row"
 )
 
@@ -120,7 +120,7 @@ type storedChannel struct {
 	key      core.Key
 	occupied bool
 	cached   time.Time
-	members  []room.Enter
+	members  []occupancy.Enter
 }
 
 // restoreChannels begins the channels that have rows. Members have the grace of a node that died, which some were on.
@@ -136,7 +136,7 @@ func (s *shardActor) restoreChannels(now time.Time) {
 		}
 		r := a.room()
 		for _, m := range stored.members {
-			r.Step(now, room.Handover{Enter: m, Until: until})
+			r.Step(now, occupancy.Handover{Enter: m, Until: until})
 		}
 		r.Kept()
 		if r.channel.cached, r.channel.occupied = stored.cached, stored.occupied; stored.occupied {
@@ -164,7 +164,7 @@ func (s *shardActor) scanChannels() (all []*storedChannel) {
 		case memberKind:
 			o := &link.Occupant{}
 			s.must(row.DecodeOwn(v, o))
-			c.members = append(c.members, room.Enter{User: at.ID, Session: "presumed " + at.ID, Info: o.Info})
+			c.members = append(c.members, occupancy.Enter{User: at.ID, Session: "presumed " + at.ID, Info: o.Info})
 		}
 		return true
 	}))

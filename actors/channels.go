@@ -8,8 +8,8 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 	"muster/actors/row"
 )
 
@@ -28,7 +28,7 @@ const (
 )
 
 // channelConfig is the room that a channel is.
-func channelConfig(cfg room.Config) room.Config {
+func channelConfig(cfg occupancy.Config) occupancy.Config {
 	cfg.Channel, cfg.Occupants, cfg.Places = true, link.MaxChannelMembers, 200_000
 	return cfg
 }
@@ -130,7 +130,7 @@ func (s *shardActor) forgetMember(answer *link.Answer, user core.Key) bool {
 	for k, a := range s.rooms {
 		if k.App == user.App && link.IsChannel(k.User) && a.room().Occupies(user.User) {
 			s.tellChannel(a, &link.ChannelEvent{Room: k.User, Name: link.MemberErased, User: user.User})
-			s.enqueue(a, &roomInput{in: room.Evict{User: user.User}})
+			s.enqueue(a, &roomInput{in: occupancy.Evict{User: user.User}})
 		}
 	}
 	return true
@@ -147,7 +147,7 @@ func (s *shardActor) cache(k core.Key, m *link.ChannelEvent, now time.Time) (lin
 	}
 	last := &link.ChannelEvent{Name: m.Name, Data: m.Data, Until: until.UnixMilli()}
 	if s.proposeChannel(k, []core.Put{{Row: cacheRow, Value: last}}, nil, now) != nil {
-		s.enqueue(a, &roomInput{in: room.Update{}}) // changes nothing, and lets it go if it is idle
+		s.enqueue(a, &roomInput{in: occupancy.Update{}}) // changes nothing, and lets it go if it is idle
 		return link.Code_UNAVAILABLE, noRoom
 	}
 	c := a.room().channel

@@ -9,8 +9,8 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 	"muster/clients/wire"
 )
 
@@ -49,11 +49,11 @@ func (s *shardActor) roomFor(k presence.Key, now time.Time) *activation {
 	}
 	cfg := s.roomConfig(k)
 	cfg.Counts = cfg.Grows && s.lastingRoom(k).IsLobby()
-	return s.start(k, &roomState{Room: room.New(cfg, s.floor, settle), channel: newChannel(k.User)})
+	return s.start(k, &roomState{Room: occupancy.New(cfg, s.floor, settle), channel: newChannel(k.User)})
 }
 
 // roomConfig lets rooms that last have any size.
-func (s *shardActor) roomConfig(k presence.Key) room.Config {
+func (s *shardActor) roomConfig(k presence.Key) occupancy.Config {
 	cfg := s.node.cfg.Room
 	if link.IsChannel(k.User) {
 		return channelConfig(cfg)

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 )
 
 // What the cores say, as messages to edges.
@@ -156,13 +156,13 @@ func contactRow(to *link.ContactRow, r *presence.RelationRow) {
 	to.Approved, to.Blocked = has(presence.RelationApproved), has(presence.RelationBlocked)
 }
 
-func roomReply(c *link.RoomCommand, r *room.Reply) *link.Down {
+func roomReply(c *link.RoomCommand, r *occupancy.Reply) *link.Down {
 	return &link.Down{Body: &link.Down_Room{Room: &link.RoomReply{Call: c.GetCall(), Conn: c.GetConn(), App: c.GetApp(), Room: c.GetRoom(),
 		Code: link.Code(r.Code), Message: r.Message, Version: r.Version, Occupants: occupants(r.Occupants), Count: uint32(r.Count),
 		Partial: r.Partial, InfoAt: r.InfoAt, EnteredAt: r.EnteredAt, Mode: r.Mode.String(), More: r.More}}}
 }
 
-func roomSend(k presence.Key, s room.Send) *link.Down {
+func roomSend(k presence.Key, s occupancy.Send) *link.Down {
 	if t := s.Typing; t != nil {
 		return &link.Down{Body: &link.Down_Typing{Typing: &link.TypingOut{App: k.App, User: t.User, Room: k.User, Kind: t.Kind, Stop: t.Stop}}}
 	}
@@ -172,8 +172,8 @@ func roomSend(k presence.Key, s room.Send) *link.Down {
 		Mode: c.Mode.String()}}}
 }
 
-func occupants(all []room.Occupant) []*link.Occupant {
-	return list(all, func(to *link.Occupant, o *room.Occupant) {
+func occupants(all []occupancy.Occupant) []*link.Occupant {
+	return list(all, func(to *link.Occupant, o *occupancy.Occupant) {
 		to.User, to.State, to.Term, to.Version = o.User, uint32(o.State), o.Version.Term, o.Version.Number
 		to.Info, to.EnteredAt, to.Reason, to.Sight = o.Info, o.EnteredAt, uint32(o.Reason), o.Sight
 		to.Same = o.Same

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 )
 
 // A failing activation takes nobody with it; its edges announce it, watchers see nothing.
@@ -286,7 +286,7 @@ func TestRoomRepair(t *testing.T) {
 
 		k := presence.Key{App: app, User: "desk"}
 		s := c.node.shards[link.ShardOf(app, link.KindRoom, "desk")]
-		s.rooms[k].room().Room = &room.Room{}
+		s.rooms[k].room().Room = &occupancy.Room{}
 		c.pipes[0].Dial() // the announcement makes it panic
 		pass(4 * time.Second)
 		e.heard("desk: +ann,bob ~ - of 2 all")

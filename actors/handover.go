@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 )
 
 // A shard that is given away in good order takes along what no edge can announce: the sessions in grace, and the
@@ -119,7 +119,7 @@ func handedUser(k presence.Key, h *presence.Handover, now time.Time) *link.Hande
 	return u
 }
 
-func handedPlace(k presence.Key, p *room.Handover, now time.Time) *link.HandedPlace {
+func handedPlace(k presence.Key, p *occupancy.Handover, now time.Time) *link.HandedPlace {
 	e := &p.Enter
 	return &link.HandedPlace{Edge: e.Conn.Edge, Incarnation: e.Conn.Incarnation, Reason: uint32(p.Reason), LeftMs: p.Until.Sub(now).Milliseconds(),
 		Enter: &link.RoomCommand{App: k.App, Room: k.User, User: e.User, Session: e.Session, Conn: e.Conn.ID, Attempt: e.Attempt,
@@ -179,7 +179,7 @@ func (s *shardActor) takePlace(p *link.HandedPlace, now time.Time, waited time.D
 	}
 	if r := s.roomFor(k, now); r != nil {
 		e := presence.Edge{Name: p.GetEdge(), Incarnation: p.GetIncarnation()}
-		s.enqueue(r, &roomInput{in: room.Handover{Enter: enter(e, c, c.GetEnter()),
+		s.enqueue(r, &roomInput{in: occupancy.Handover{Enter: enter(e, c, c.GetEnter()),
 			Reason: enum[presence.Reason](p.GetReason()), Until: until}})
 	}
 }

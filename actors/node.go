@@ -16,8 +16,8 @@ import (
 	"muster/actors/chat"
 	"muster/actors/link"
 	"muster/actors/match"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 	"muster/actors/row"
 	"muster/actors/tracing"
 	"muster/clients/wire"
@@ -27,7 +27,7 @@ import (
 type Config struct {
 	Name     string           // of the node; required, as edges see it
 	Presence *presence.Config // default: presence.DefaultConfig
-	Room     room.Config
+	Room     occupancy.Config
 	Logger   *slog.Logger    // default: discards
 	Tracer   *tracing.Tracer // nil: no traces
 

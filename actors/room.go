@@ -6,13 +6,13 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"muster/actors/link"
-	"muster/actors/room"
+	"muster/actors/occupancy"
 )
 
 // roomState is a room and the agreed counts; presence.Shard and presence.User keep
 // those of users.
 type roomState struct {
-	*room.Room
+	*occupancy.Room
 	channel *channel // nil: it is none
 
 	seen   uint32 // inputs handled; of the actor's turn
@@ -26,7 +26,7 @@ func (*roomState) step(a *activation, ctx actor.Context, now time.Time, m any) {
 	case *roomInput:
 		a.stepRoom(ctx, now, m.in, m.up)
 	case tick:
-		a.stepRoom(ctx, now, room.Tick{}, nil)
+		a.stepRoom(ctx, now, occupancy.Tick{}, nil)
 	}
 }
 
@@ -34,10 +34,10 @@ func (*roomState) books(a *activation, in bool) {
 	book(a.out.actor.rooms, &a.out.node.stats.Rooms, a.key, a, in)
 }
 
-func (a *activation) stepRoom(ctx actor.Context, now time.Time, in room.Input, up *link.Up) {
+func (a *activation) stepRoom(ctx actor.Context, now time.Time, in occupancy.Input, up *link.Up) {
 	r := a.room()
 	out := r.Step(now, in)
-	_, ticked := in.(room.Tick)
+	_, ticked := in.(occupancy.Tick)
 	if !ticked {
 		r.seen++
 	}
@@ -57,7 +57,7 @@ func (a *activation) stepRoom(ctx actor.Context, now time.Time, in room.Input, u
 	}
 	if c := up.GetRoom(); c.GetCall() != 0 && out.Reply != nil {
 		reply := roomReply(c, out.Reply)
-		if r.channel != nil && c.GetEnter() != nil && out.Reply.Code == room.OK {
+		if r.channel != nil && c.GetEnter() != nil && out.Reply.Code == occupancy.OK {
 			reply.GetRoom().Last = a.out.actor.lastEvent(a, now)
 		}
 		a.out.send(sender(up), reply)

@@ -10,8 +10,8 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 	"muster/actors/row"
 )
 
@@ -286,7 +286,7 @@ func (s *shardActor) removeEdge(e presence.Edge) {
 	delete(s.announcing, e)
 	s.follows.keep(e, nil)
 	for _, a := range s.rooms {
-		s.enqueue(a, &roomInput{in: room.EdgeLost{Edge: e}})
+		s.enqueue(a, &roomInput{in: occupancy.EdgeLost{Edge: e}})
 	}
 }
 
@@ -309,7 +309,7 @@ func (s *shardActor) everySecond(all presence.Cluster, now time.Time) {
 	s.endParking(now)
 	if s.core.Storm() {
 		for _, a := range s.rooms {
-			s.enqueue(a, &roomInput{in: room.ExtendGrace{Until: now.Add(s.node.cfg.Presence.StormGrace)}})
+			s.enqueue(a, &roomInput{in: occupancy.ExtendGrace{Until: now.Add(s.node.cfg.Presence.StormGrace)}})
 		}
 	}
 }
@@ -321,7 +321,7 @@ func (s *shardActor) tellSettled() {
 	}
 	s.settling = false
 	for _, a := range s.rooms {
-		s.enqueue(a, &roomInput{in: room.Settled{}})
+		s.enqueue(a, &roomInput{in: occupancy.Settled{}})
 	}
 }
 

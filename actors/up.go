@@ -9,8 +9,8 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/occupancy"
 	"muster/actors/presence"
-	"muster/actors/room"
 )
 
 // What edges say, as inputs of the cores. Getters are used throughout: any field and
@@ -149,7 +149,7 @@ func (s *shardActor) typing(m *link.Up, t *link.Typing, now time.Time) {
 		return
 	}
 	if a := s.rooms[presence.Key{App: t.GetApp(), User: t.GetRoom()}]; a != nil {
-		s.enqueue(a, &roomInput{in: room.Typing{User: t.GetUser(), Conn: conn(sender(m), t.GetConn()), Kind: t.GetKind(), Stop: t.GetStop()}})
+		s.enqueue(a, &roomInput{in: occupancy.Typing{User: t.GetUser(), Conn: conn(sender(m), t.GetConn()), Kind: t.GetKind(), Stop: t.GetStop()}})
 	}
 }
 
@@ -172,8 +172,8 @@ func (s *shardActor) toRoom(m *link.Up, c *link.RoomCommand, now time.Time) {
 		refuse(link.Code_BAD_REQUEST, noChannels)
 		return
 	}
-	if again, ok := in.(room.Enter); ok && c.GetCall() == 0 {
-		if s.checkPlaces(sender(m), k, []room.Enter{again}, now) == nil {
+	if again, ok := in.(occupancy.Enter); ok && c.GetCall() == 0 {
+		if s.checkPlaces(sender(m), k, []occupancy.Enter{again}, now) == nil {
 			return
 		}
 	} else if (ok || c.GetList()) && !s.admits(k, c.GetUser(), now) {
@@ -181,14 +181,14 @@ func (s *shardActor) toRoom(m *link.Up, c *link.RoomCommand, now time.Time) {
 		return
 	}
 	a := s.rooms[k]
-	if _, lists := in.(room.List); lists && (s.settling || a != nil && a.room().Settling()) {
+	if _, lists := in.(occupancy.List); lists && (s.settling || a != nil && a.room().Settling()) {
 		refuse(link.Code_UNAVAILABLE, settles) // some who are there may not have been announced
 		return
 	}
-	if _, enters := in.(room.Enter); a == nil && !enters && !s.parked(core.Actor{Kind: link.KindRoom, Key: k}, now) {
+	if _, enters := in.(occupancy.Enter); a == nil && !enters && !s.parked(core.Actor{Kind: link.KindRoom, Key: k}, now) {
 		// Nobody is there: no activation is needed to say so.
 		if c.GetCall() != 0 {
-			nobody := room.New(s.roomConfig(k), s.floor, time.Time{}).Step(now, room.List{})
+			nobody := occupancy.New(s.roomConfig(k), s.floor, time.Time{}).Step(now, occupancy.List{})
 			s.out.send(sender(m), roomReply(c, nobody.Reply))
 		}
 		return
@@ -200,29 +200,29 @@ func (s *shardActor) toRoom(m *link.Up, c *link.RoomCommand, now time.Time) {
 	s.enqueue(a, &roomInput{in, m})
 }
 
-func (s *shardActor) roomCommand(e presence.Edge, c *link.RoomCommand) room.Input {
+func (s *shardActor) roomCommand(e presence.Edge, c *link.RoomCommand) occupancy.Input {
 	switch w := c.GetWhat().(type) {
 	case *link.RoomCommand_Enter:
 		return enter(e, c, w.Enter)
 	case *link.RoomCommand_Leave:
-		in := room.Leave{User: c.User, Session: c.Session, Conn: conn(e, c.Conn), Attempt: c.Attempt, Cause: presence.Cause(w.Leave)}
+		in := occupancy.Leave{User: c.User, Session: c.Session, Conn: conn(e, c.Conn), Attempt: c.Attempt, Cause: presence.Cause(w.Leave)}
 		if session := c.Grace; session != nil {
 			grace := s.node.cfg.Presence.Grace(enum[presence.Class](session.Class), session.Inactive, ms(session.GraceMs), in.Cause)
 			in.Grace = &grace
 		}
 		return in
 	case *link.RoomCommand_List:
-		return room.List{After: c.After, Limit: int(min(c.Limit, math.MaxInt32))}
+		return occupancy.List{After: c.After, Limit: int(min(c.Limit, math.MaxInt32))}
 	case *link.RoomCommand_Update:
 		o := w.Update
-		return room.Update{User: c.User, State: presence.State(o.GetState()), Version: version(o), Hidden: o.GetHidden(), Sight: o.GetSight()}
+		return occupancy.Update{User: c.User, State: presence.State(o.GetState()), Version: version(o), Hidden: o.GetHidden(), Sight: o.GetSight()}
 	}
 	return nil
 }
 
-func enter(e presence.Edge, c *link.RoomCommand, w *link.RoomEnter) room.Enter {
+func enter(e presence.Edge, c *link.RoomCommand, w *link.RoomEnter) occupancy.Enter {
 	o := w.GetOccupant()
-	return room.Enter{User: c.GetUser(), Session: c.GetSession(), Conn: conn(e, c.GetConn()), Attempt: c.GetAttempt(),
+	return occupancy.Enter{User: c.GetUser(), Session: c.GetSession(), Conn: conn(e, c.GetConn()), Attempt: c.GetAttempt(),
 		Occupy: w.GetOccupy(), Subscribe: w.GetSubscribe(), Info: w.GetInfo(), InfoAt: w.GetInfoAt(), EnteredAt: o.GetEnteredAt(),
 		State: presence.State(o.GetState()), Version: version(o), Hidden: o.GetHidden(), Sight: o.GetSight()}
 }
@@ -230,7 +230,7 @@ func enter(e presence.Edge, c *link.RoomCommand, w *link.RoomEnter) room.Enter {
 // roomsAnnounced collects the places of an announcement by room until it is done.
 type roomsAnnounced struct {
 	id     uint64
-	places map[presence.Key][]room.Enter
+	places map[presence.Key][]occupancy.Enter
 	follow map[core.Key]bool
 }
 
@@ -281,7 +281,7 @@ func watched(k presence.Key, w *link.Watched) presence.Watched {
 func (s *shardActor) announceRooms(e presence.Edge, a *link.Announce, now time.Time) {
 	all := s.announcing[e]
 	if all == nil || all.id != a.GetId() {
-		all = &roomsAnnounced{id: a.GetId(), places: map[presence.Key][]room.Enter{}, follow: map[core.Key]bool{}}
+		all = &roomsAnnounced{id: a.GetId(), places: map[presence.Key][]occupancy.Enter{}, follow: map[core.Key]bool{}}
 		s.announcing[e] = all
 	}
 	for _, c := range a.GetRooms() {
@@ -303,12 +303,12 @@ func (s *shardActor) announceRooms(e presence.Edge, a *link.Announce, now time.T
 	s.follows.keep(e, all.follow)
 	for k, r := range s.rooms {
 		if all.places[k] == nil {
-			s.enqueue(r, &roomInput{in: room.Announce{Edge: e}})
+			s.enqueue(r, &roomInput{in: occupancy.Announce{Edge: e}})
 		}
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(all.places), compareKeys) {
 		if r := s.roomFor(k, now); r != nil {
-			s.enqueue(r, &roomInput{in: room.Announce{Edge: e, Places: s.checkPlaces(e, k, all.places[k], now)}})
+			s.enqueue(r, &roomInput{in: occupancy.Announce{Edge: e, Places: s.checkPlaces(e, k, all.places[k], now)}})
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 	"muster/actors"
 	"muster/actors/link"
-	"muster/actors/room"
+	"muster/actors/occupancy"
 	"muster/clients/wire"
 	"muster/edge"
 )
@@ -477,7 +477,7 @@ func TestRoomEnterFails(t *testing.T) {
 	}
 	for _, hubs := range []int{1, 4} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorldOn(t, actors.Config{Room: room.Config{Occupants: 2}}, func(c *edge.Config) { c.NoPoller, c.Hubs = true, hubs })
+			w := newWorldOn(t, actors.Config{Room: occupancy.Config{Occupants: 2}}, func(c *edge.Config) { c.NoPoller, c.Hubs = true, hubs })
 			enter := func(c *client, m *wire.RoomEnter, want wire.Code) {
 				t.Helper()
 				m.Room = "r"

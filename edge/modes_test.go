@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"muster/actors"
-	"muster/actors/room"
+	"muster/actors/occupancy"
 	"muster/clients/wire"
 	"muster/edge"
 )
@@ -20,7 +20,7 @@ const (
 )
 
 // inHall runs a story with a room that is open to all.
-func inHall(t *testing.T, borders room.Config, story func(t *testing.T, w *world)) {
+func inHall(t *testing.T, borders occupancy.Config, story func(t *testing.T, w *world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorldOn(t, actors.Config{Room: borders}, openToRooms, func(c *edge.Config) {
 			c.NoPoller, c.ConnRate, c.ConnBurst, c.UserRate = true, 1e6, 1e6, 1e6
@@ -60,7 +60,7 @@ func (c *client) pages(limit int) (names []string) {
 	return names
 }
 
-var narrow = room.Config{Occupants: 5, Names: 10}
+var narrow = occupancy.Config{Occupants: 5, Names: 10}
 
 // A room goes through its modes and back, and stays in one while its size goes to and fro at a border.
 func TestModes(t *testing.T) {
@@ -146,7 +146,7 @@ func TestHiddenInEveryMode(t *testing.T) {
 // More than a slice of occupants get every message once and in order while seats come and go, and no more of the rest
 // than a frame a tick.
 func TestCrowdedRoom(t *testing.T) {
-	inHall(t, room.Config{}, func(t *testing.T, w *world) {
+	inHall(t, occupancy.Config{}, func(t *testing.T, w *world) {
 		crowd := w.crowd(0, 400)
 		time.Sleep(2 * time.Second)
 		stay, restless := crowd[100:], crowd[:100]
@@ -198,7 +198,7 @@ func TestCrowdedRoom(t *testing.T) {
 
 // Who is in a large room has its messages, and is not also told how it stands as those are who only follow it.
 func TestOccupantsOfLargeRoomsGetNoHeads(t *testing.T) {
-	inHall(t, room.Config{}, func(t *testing.T, w *world) {
+	inHall(t, occupancy.Config{}, func(t *testing.T, w *world) {
 		var members []string
 		for i := range 1000 {
 			members = append(members, fmt.Sprintf(`"m%d"`, i))

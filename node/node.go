@@ -15,7 +15,7 @@ import (
 	"muster/actors"
 	"muster/actors/link"
 	"muster/actors/match"
-	"muster/actors/room"
+	"muster/actors/occupancy"
 	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/cluster"
@@ -228,7 +228,7 @@ func (n *Node) startCore() error {
 	cfg := actors.Config{
 		Name:     n.cfg.NodeName,
 		Presence: p,
-		Room: room.Config{
+		Room: occupancy.Config{
 			GraceGone: n.cfg.GraceGone, GraceSilence: n.cfg.GraceSilence, GraceDrain: n.cfg.GraceDrain,
 		},
 		Logger: n.log, Tracer: n.tracer,

@@ -1,4 +1,4 @@
-package room
+package occupancy
 
 import (
 	"fmt"
@@ -435,7 +435,7 @@ func runSeeds(t *testing.T, kind bug) {
 	for n := from; n <= to; n++ {
 		a, wrong := simulate(int64(n), kind)
 		if wrong != "" {
-			t.Fatalf("seed %d: %s\nreplay: %s", n, wrong, injected.Replay(t, "actors/room", n))
+			t.Fatalf("seed %d: %s\nreplay: %s", n, wrong, injected.Replay(t, "actors/occupancy", n))
 		}
 		if b, _ := simulate(int64(n), kind); a != b {
 			t.Fatalf("seed %d: two runs differ", n)

@@ -1,4 +1,4 @@
-// Package room is the pure core of a room: who is in it, what the others are
+// Package occupancy is the pure core of a room: who is in it, what the others are
 // told, and when. It has no I/O, clock, goroutine, lock, log or randomness.
 //
 // A session enters to occupy (it is seen), to subscribe (it sees), or both. A user
@@ -23,4 +23,4 @@
 //
 // A Channel is a room for clients that cannot resume. A user's new place ends those that it has in grace; an edge is
 // told everything with its first subscriber, and the answer to an enter lists nobody.
-package room
+package occupancy
