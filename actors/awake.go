@@ -62,7 +62,7 @@ func (a *activation) prepareLobby(ctx actor.Context, now time.Time, in *chat.Inp
 	in.World = lobby.World{
 		Name: a.key.App + " " + a.key.User, Hook: s.node.cfg.Launch != nil,
 		Term: s.term, Opened: s.opening.UnixMilli(), Outage: s.outage.Milliseconds(),
-		Here: func(user string) bool { return here != nil && here.room().Present(user) },
+		Here: func(user string) bool { return here != nil && here.room().IsConnected(user) },
 	}
 }
 

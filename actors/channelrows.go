@@ -84,7 +84,7 @@ func (s *shardActor) keepChannel(a *activation, now time.Time) {
 		return
 	}
 	*r.channel = next
-	r.Kept()
+	r.ClearMembershipChanges()
 }
 
 // channelChanges is what there is to store of a channel, and how it stands after that.
@@ -97,7 +97,7 @@ func (s *shardActor) channelChanges(a *activation, now time.Time) (next channel,
 		next.occupied = true
 		change(core.Put{Row: occupiedRow, Value: &link.Channel{}}, hook{Name: "channel_occupied"})
 	}
-	come, gone := r.Moved()
+	come, gone := r.MembershipChanges()
 	for _, o := range come {
 		change(core.Put{Row: core.Row{Kind: memberKind, ID: o.User}, Value: &link.Occupant{Info: o.Info}},
 			hook{Name: "member_added", User: o.User})
@@ -138,7 +138,7 @@ func (s *shardActor) restoreChannels(now time.Time) {
 		for _, m := range stored.members {
 			r.Step(now, occupancy.Handover{Enter: m, Until: until})
 		}
-		r.Kept()
+		r.ClearMembershipChanges()
 		if r.channel.cached, r.channel.occupied = stored.cached, stored.occupied; stored.occupied {
 			r.channel.vacant = until
 		}

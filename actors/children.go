@@ -48,7 +48,7 @@ func (s *shardActor) roomFor(k presence.Key, now time.Time) *activation {
 		settle = now.Add(s.node.cfg.Presence.Settle)
 	}
 	cfg := s.roomConfig(k)
-	cfg.Counts = cfg.Grows && s.lastingRoom(k).IsLobby()
+	cfg.TracksConnected = cfg.Grows && s.lastingRoom(k).IsLobby()
 	return s.start(k, &roomState{Room: occupancy.New(cfg, s.floor, settle), channel: newChannel(k.User)})
 }
 

@@ -111,7 +111,8 @@ func (s *shardActor) admits(k core.Key, user string, now time.Time) bool {
 }
 
 // checkPlaces returns those places in a room that hold, of which an edge says that it has them, and tells it.
-func (s *shardActor) checkPlaces(e core.Edge, k core.Key, places []occupancy.Enter, now time.Time) (held []occupancy.Enter) {
+func (s *shardActor) checkPlaces(e core.Edge, k core.Key, places []occupancy.Enter,
+	now time.Time) (held []occupancy.Enter) {
 	if !wire.ValidRoom(k.User) {
 		return places
 	}

@@ -93,7 +93,7 @@ func (s *shardActor) handoverMessages(now time.Time) (all []*link.Up) {
 		}
 	}
 	for k, a := range s.rooms {
-		for _, p := range a.room().Leaving() {
+		for _, p := range a.room().Handovers() {
 			p := handedPlace(k, &p, now)
 			h := add(p)
 			h.Places = append(h.Places, p)

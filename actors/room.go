@@ -47,7 +47,7 @@ func (a *activation) stepRoom(ctx actor.Context, now time.Time, in occupancy.Inp
 	result := &stepResult{of: a, seen: r.seen, idle: r.Empty(), version: r.Version()}
 	a.setDeadline()
 	ctx.Send(a.out.pid, result)
-	if out.Stirred {
+	if out.ConnectedChanged {
 		a.out.actor.stir(a.key, now)
 	}
 	for _, s := range out.Sends {

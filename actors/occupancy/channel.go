@@ -7,21 +7,23 @@ import (
 	"muster/actors/core"
 )
 
-// What a room does besides if it is a Channel. Its clients cannot resume, and its edges keep the list of occupants.
+// This file has the rules for Config.Channel. Clients of a channel cannot resume, and edge nodes keep its member list.
 
-// firstOfEdge is the edge that is to be told everything because it has had no subscriber before this one, if any.
-func (r *Room) firstOfEdge(in Enter) []core.Edge {
+// newlySubscribedEdge returns the edge node of in if this is its first subscriber to a channel. That edge node needs
+// the full list.
+func (r *Room) newlySubscribedEdge(in Enter) []core.Edge {
 	if e := in.Conn.Holder(); r.cfg.Channel && !r.subscribed(e) {
 		return []core.Edge{e}
 	}
 	return nil
 }
 
-// succeed ends the places in grace of a user who is back by another session: they would outlast its goodbye.
-func (r *Room) succeed(m *member) {
+// endLostPlaces ends a channel member's places in grace when the user returns with another session. Otherwise they
+// would keep the user in the channel after that session's goodbye.
+func (r *Room) endLostPlaces(m *member) {
 	for i := len(m.places) - 1; r.cfg.Channel && i >= 0; i-- {
 		if m.places[i].lost {
-			r.end(m.places[i])
+			r.endPlace(m.places[i])
 		}
 	}
 }
@@ -33,12 +35,12 @@ func (r *Room) Occupies(user string) bool {
 
 func (r *Room) evict(user string) {
 	for r.Occupies(user) {
-		r.lose(r.members[user].places[0], core.Kicked, 0)
+		r.loseConn(r.members[user].places[0], core.Kicked, 0)
 	}
 }
 
-// move notes that a user has come or gone. Both together are nothing.
-func (r *Room) move(user string) {
+// noteMembership records that a user joined or left a channel. Joining and leaving cancel out.
+func (r *Room) noteMembership(user string) {
 	switch {
 	case !r.cfg.Channel:
 	case r.moved[user]:
@@ -50,22 +52,22 @@ func (r *Room) move(user string) {
 	}
 }
 
-// Moved are the users who have come to a channel, and those who have gone, since Kept was called. Both are in order.
-func (r *Room) Moved() (come []Occupant, gone []string) {
+// MembershipChanges returns the users who joined and who left a channel since ClearMembershipChanges, both sorted.
+func (r *Room) MembershipChanges() (joined []Occupant, left []string) {
 	for _, user := range slices.Sorted(maps.Keys(r.moved)) {
 		if m := r.members[user]; m != nil && m.isVisible() {
-			come = append(come, m.now)
+			joined = append(joined, m.now)
 		} else {
-			gone = append(gone, user)
+			left = append(left, user)
 		}
 	}
-	return come, gone
+	return joined, left
 }
 
-// Kept says that the caller knows what has Moved.
-func (r *Room) Kept() { r.moved = nil }
+// ClearMembershipChanges is called when the changes are stored.
+func (r *Room) ClearMembershipChanges() { r.moved = nil }
 
-// Counts are the visible occupants, and the live places that subscribe.
+// Counts returns the number of visible occupants and of live places that subscribe.
 func (r *Room) Counts() (occupants, subscribers int) {
 	for _, s := range r.edges {
 		subscribers += s.n

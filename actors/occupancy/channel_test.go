@@ -35,14 +35,14 @@ func TestChannelPlaceInGraceIsSucceeded(t *testing.T) {
 	r, now := New(Config{Channel: true}, 0, time.Time{}), time.Unix(1, 0)
 	old, next := subscriber("ann", "1", "a"), subscriber("ann", "2", "b")
 	r.Step(now, old)
-	r.Kept()
+	r.ClearMembershipChanges()
 	r.Step(now, Leave{User: "ann", Session: "1", Conn: old.Conn, Cause: core.Drain})
 	r.Step(now, next)
-	if come, gone := r.Moved(); come != nil || gone != nil {
+	if come, gone := r.MembershipChanges(); come != nil || gone != nil {
 		t.Errorf("back in time, yet %v have come and %v have gone", come, gone)
 	}
 	r.Step(now, Leave{User: "ann", Session: "2", Conn: next.Conn, Cause: core.Bye})
-	if _, gone := r.Moved(); !slices.Equal(gone, []string{"ann"}) {
+	if _, gone := r.MembershipChanges(); !slices.Equal(gone, []string{"ann"}) {
 		t.Errorf("after her goodbye %v have gone", gone)
 	}
 }

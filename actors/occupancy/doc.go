@@ -1,26 +1,26 @@
-// Package occupancy is the pure core of a room: who is in it, what the others are
-// told, and when. It has no I/O, clock, goroutine, lock, log or randomness.
+// Package occupancy is the state machine that tracks who is in a room now and decides what subscribers receive. It uses
+// no I/O, clock, goroutine, lock, logging or randomness.
 //
-// A session enters to occupy (it is seen), to subscribe (it sees), or both. A user
-// occupies while one of its sessions does, and shows the newest info of those that do. A lost conn starts a grace that depends
-// on the cause; an enter of the same session within it keeps the place and nobody
-// learns of it. Leaving on purpose takes effect at once. When the room moves to another node in good order, the places
-// in grace go with it (Leaving, Handover); the others are announced there by their edges.
+// A session enters a room to occupy it (others see the user), to subscribe (it sees others), or both. A user is an
+// occupant while one of their sessions occupies, and shows the newest info of those sessions. A lost connection starts
+// a grace period that depends on the cause. If the session enters again within it, nobody notices. An explicit leave
+// takes effect immediately. When the shard moves in an orderly way, the places in grace move with it, and edge nodes
+// announce the others to the new leader.
 //
-// A hidden (invisible) occupant is counted and listed nowhere, does not move the
-// version, and going hidden looks like leaving on purpose.
+// A hidden (invisible) occupant is neither counted nor listed and does not change the version. Hiding looks like an
+// explicit leave.
 //
-// The room does not know who may see whom. Of a user whom not all see alike it keeps a number (Sight) that changes when some may see it
-// differently, and tells that; the edges ask the user's shard who sees what.
+// The room does not know who may see whom. For a user with restricted visibility it publishes a number, Sight, that
+// changes whenever some watcher's view may have changed. Edge nodes then ask the user's shard.
 //
-// What subscribers are told is the difference between what they were last told and
-// what is: per user the latest wins. The first change goes at once, what follows
-// within 100 ms is joined. Each edge with subscribers gets one message.
+// Subscribers receive the difference between the last published state and the current one. The first change is sent
+// immediately, and changes within the next 100 ms are merged. Each edge node with subscribers gets one message.
 //
-// A room that grows refuses nobody for its size, and changes its Mode instead. Beyond Full it is to everybody what it
-// was at its last tick: lists are pages of the roll, so that pages and changes fit together in whatever order they are
-// asked for, and no step costs more than a page but the tick.
+// With Config.Grows, a room changes its Mode instead of rejecting occupants. Beyond Full, lists are pages of the state
+// at the last tick. Pages and changes therefore fit together in any order, and only a tick costs more than one page.
 //
-// A Channel is a room for clients that cannot resume. A user's new place ends those that it has in grace; an edge is
-// told everything with its first subscriber, and the answer to an enter lists nobody.
+// Config.Channel is for clients that cannot resume. A user's new place ends their places in grace, an edge node
+// receives the full list with its first subscriber, and the reply to Enter lists nobody.
+//
+// Read types.go and room.go first, then grace.go (lost connections), publish.go (changes) and mode.go (large rooms).
 package occupancy

@@ -9,8 +9,8 @@ import (
 	"muster/actors/core"
 )
 
-// grace is how long a place outlives its conn if no more is known than the cause.
-func (r *Room) grace(c core.Cause) time.Duration {
+// graceFor returns how long a place outlives its connection if only the cause is known.
+func (r *Room) graceFor(c core.Cause) time.Duration {
 	switch c {
 	case core.Gone:
 		return r.cfg.GraceGone
@@ -29,13 +29,13 @@ func (in Leave) ends(p *place) bool {
 	return p.conn == in.Conn && !p.lost
 }
 
-// lose takes the conn from a place: its grace begins, or it ends.
-func (r *Room) lose(p *place, c core.Cause, grace time.Duration) {
+// loseConn detaches a place from its connection. The place enters its grace period or ends.
+func (r *Room) loseConn(p *place, c core.Cause, grace time.Duration) {
 	r.unsubscribe(p)
-	r.attend(p, p.attends && stays(c))
+	r.setConnected(p, p.connected && staysConnected(c))
 	p.reason = c.Reason()
 	if grace <= 0 || !p.occupy {
-		r.end(p)
+		r.endPlace(p)
 		return
 	}
 	r.beginGrace(p, r.now.Add(grace))
@@ -54,7 +54,7 @@ func (r *Room) endGrace(p *place) {
 	}
 }
 
-// graces is a heap of places by the end of their grace.
+// graces is a heap of places, ordered by the end of their grace period.
 type graces []*place
 
 func (g graces) Len() int { return len(g) }
@@ -82,22 +82,22 @@ func bySession(a, b *place) int {
 	return cmp.Or(cmp.Compare(a.session, b.session), cmp.Compare(a.user, b.user))
 }
 
-// end removes a place.
-func (r *Room) end(p *place) {
+// endPlace removes a place.
+func (r *Room) endPlace(p *place) {
 	r.endGrace(p)
-	r.attend(p, false)
+	r.setConnected(p, false)
 	delete(r.places, p.holder)
 	r.vacate(p, p.reason)
 }
 
-// expire ends the places whose grace is over, in the order in which it ran out.
-func (r *Room) expire() {
+// expireGraces ends the places whose grace period is over, earliest first.
+func (r *Room) expireGraces() {
 	for len(r.lost) > 0 && !r.lost[0].until.After(r.now) {
-		r.end(r.lost[0])
+		r.endPlace(r.lost[0])
 	}
 }
 
-func (r *Room) extend(until time.Time) {
+func (r *Room) extendGraces(until time.Time) {
 	for _, p := range r.lost {
 		if p.until.Before(until) {
 			p.until = until
@@ -106,8 +106,8 @@ func (r *Room) extend(until time.Time) {
 	heap.Init(&r.lost)
 }
 
-// announce replaces what is known of an edge, which is to get everything.
-func (r *Room) announce(in Announce) []core.Edge {
+// applyAnnouncement replaces the places of an edge node. It returns that edge node, which needs the full list.
+func (r *Room) applyAnnouncement(in Announce) []core.Edge {
 	held := make(map[holder]bool, len(in.Places))
 	for _, e := range in.Places {
 		held[e.holder()] = true
@@ -115,13 +115,13 @@ func (r *Room) announce(in Announce) []core.Edge {
 	r.loseEdge(in.Edge, held, core.Silence)
 	for _, e := range in.Places {
 		if e.User != "" && e.Session != "" && (e.Occupy || e.Subscribe) {
-			r.admit(e)
+			r.admitSession(e)
 		}
 	}
 	return []core.Edge{in.Edge}
 }
 
-// loseEdge takes the conns of an edge away, but for those of the sessions kept.
+// loseEdge detaches the places of an edge node from their connections, except for the sessions in kept.
 func (r *Room) loseEdge(e core.Edge, kept map[holder]bool, c core.Cause) {
 	var lost []*place
 	for _, p := range r.places {
@@ -131,6 +131,6 @@ func (r *Room) loseEdge(e core.Edge, kept map[holder]bool, c core.Cause) {
 	}
 	slices.SortFunc(lost, bySession)
 	for _, p := range lost {
-		r.lose(p, c, r.grace(c))
+		r.loseConn(p, c, r.graceFor(c))
 	}
 }

@@ -2,9 +2,9 @@ package occupancy
 
 import "slices"
 
-// Leaving is what the room's next activation, on another node, is to be given, as no edge will announce it: the places
-// in grace, by session.
-func (r *Room) Leaving() (all []Handover) {
+// Handovers returns the places in grace, sorted by session. No edge node will announce them, so the shard's next leader
+// has to receive them from this one.
+func (r *Room) Handovers() (all []Handover) {
 	for _, p := range slices.SortedFunc(slices.Values(r.lost), bySession) {
 		m := r.members[p.user]
 		all = append(all, Handover{Reason: p.reason, Until: p.until, Enter: Enter{User: p.user, Session: p.session,
@@ -14,16 +14,16 @@ func (r *Room) Leaving() (all []Handover) {
 	return all
 }
 
-// takeHandover takes over a place in grace. It was within the bounds, so it is not held against them again.
+// takeHandover adopts a place in grace. It was within the limits before, so they are not checked again.
 func (r *Room) takeHandover(in Handover) {
 	e := in.Enter
 	if e.User == "" || e.Session == "" || r.places[e.holder()] != nil || !in.Until.After(r.now) {
 		return
 	}
 	e.Occupy, e.Subscribe = true, false
-	r.admit(e)
+	r.admitSession(e)
 	p := r.places[e.holder()]
-	r.attend(p, false)
+	r.setConnected(p, false)
 	p.reason = in.Reason
 	r.beginGrace(p, in.Until)
 }

@@ -8,52 +8,54 @@ import (
 	"time"
 )
 
-// Mode is how much subscribers are told, and how often.
+// Mode determines how much detail subscribers receive, and how often.
 type Mode uint8
 
 const (
-	Small   Mode = iota // as Full, of a room that refuses who would outgrow that
+	Small   Mode = iota // like Full, for a room that rejects occupants beyond its limits
 	Full                // every change; a list is the room as it is now
-	Merged              // the changes of a second; a list is a page of the room as it was last told
+	Merged              // the changes of a second; a list is a page of the room as it was last published
 	Counted             // the count every two seconds; lists as in Merged
 )
 
-// String is the protocol's word; a small room has none.
+// String returns the mode's name in the protocol, which is empty for Small.
 func (m Mode) String() string { return [...]string{"", "full", "merged", "counted"}[m] }
 
 const (
-	maxPlaces = 200_000   // of a room that grows
-	pageBytes = 256 << 10 // of a page or a merged change, about
+	maxPlaces = 200_000   // with Config.Grows
+	pageBytes = 256 << 10 // approximate size of a page or a merged change
 )
 
-// tick is the least time between two changes.
-func (r *Room) tick() time.Duration {
+// tickInterval returns the minimum time between two published changes.
+func (r *Room) tickInterval() time.Duration {
 	return [...]time.Duration{r.cfg.Coalesce, r.cfg.Coalesce, time.Second, 2 * time.Second}[r.mode]
 }
 
-// needs is the first mode whose borders, at so many percent, hold the room. Sessions count, too, as each costs a frame
-// a tick; and so do those who are not seen alike, as edges remember each of them for each subscriber.
-func (r *Room) needs(percent int) Mode {
+// requiredMode returns the first mode whose thresholds, scaled to percent, fit the room. Sessions count because each
+// costs a frame per tick. Occupants with restricted visibility count because edge nodes track each of them for each
+// subscriber.
+func (r *Room) requiredMode(percent int) Mode {
 	within := func(n, most int) bool { return 100*n <= percent*most }
 	switch c := &r.cfg; {
 	case !c.Grows:
 		return Small
 	case within(r.visible, c.Occupants) && within(len(r.places), c.Places):
 		return Full
-	case within(r.visible, c.Names) && within(r.unlike, c.Occupants) && within(len(r.places), 5*c.Places):
+	case within(r.visible, c.Names) && within(r.restricted, c.Occupants) && within(len(r.places), 5*c.Places):
 		return Merged
 	}
 	return Counted
 }
 
-// nextMode is that of the next change. A room goes back only well below a border, so that it does not flap there.
-func (r *Room) nextMode() Mode { return max(r.needs(100), min(r.mode, r.needs(80))) }
+// nextMode returns the mode of the next change. A room steps down only well below a threshold, so that it does not
+// flap.
+func (r *Room) nextMode() Mode { return max(r.requiredMode(100), min(r.mode, r.requiredMode(80))) }
 
-// large reports that the room is, or is about to be, too large to be listed at once.
-func (r *Room) large() bool { return r.mode > Full || r.needs(100) > Full }
+// isLarge reports whether the room is, or is about to be, too large to list in one message.
+func (r *Room) isLarge() bool { return r.mode > Full || r.requiredMode(100) > Full }
 
-// fitting is how many of n occupants go into one message of at most so many.
-func fitting(n, most int, at func(int) *Occupant) int {
+// countFitting returns how many of n occupants fit into one message, up to most.
+func countFitting(n, most int, at func(int) *Occupant) int {
 	n = min(n, most)
 	for i, bytes := 0, 0; i < n; i++ {
 		if bytes += 64 + len(at(i).User) + len(at(i).Info); bytes > pageBytes {
@@ -63,24 +65,24 @@ func fitting(n, most int, at func(int) *Occupant) int {
 	return n
 }
 
-// page is the part of the roll that is asked for.
-func (r *Room) page(in List) (page []Occupant, more bool) {
-	rest := r.roll[sort.Search(len(r.roll), func(i int) bool { return r.roll[i].shown.User > in.After }):]
+// listPage returns the requested page of the roster.
+func (r *Room) listPage(in List) (page []Occupant, more bool) {
+	rest := r.roster[sort.Search(len(r.roster), func(i int) bool { return r.roster[i].shown.User > in.After }):]
 	most := min(cmp.Or(in.Limit, r.cfg.Page), r.cfg.Page)
-	page = make([]Occupant, fitting(len(rest), most, func(i int) *Occupant { return &rest[i].shown }))
+	page = make([]Occupant, countFitting(len(rest), most, func(i int) *Occupant { return &rest[i].shown }))
 	for i := range page {
 		page[i] = rest[i].shown
 	}
 	return page, len(page) < len(rest)
 }
 
-// roll is those whom subscribers were told of, by user.
-type roll []*member
+// roster lists the occupants that subscribers know about, sorted by user.
+type roster []*member
 
 func byUser(a, b *member) int { return strings.Compare(a.now.User, b.now.User) }
 
-// with merges in those who are new, which are in order.
-func (l roll) with(added []*member) roll {
+// with merges added, which must be sorted, into the roster.
+func (l roster) with(added []*member) roster {
 	rest := len(l)
 	l = append(l, added...)
 	for n, m := range slices.Backward(added) {
@@ -91,8 +93,8 @@ func (l roll) with(added []*member) roll {
 	return l
 }
 
-// unlike are those of them whom not all see alike.
-func (l roll) unlike() (all []Occupant) {
+// restricted returns the occupants whom not every subscriber sees alike.
+func (l roster) restricted() (all []Occupant) {
 	for _, m := range l {
 		if m.shown.Sight != 0 {
 			all = append(all, m.shown)

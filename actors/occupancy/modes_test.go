@@ -130,7 +130,7 @@ func (s *sim) checkMode() {
 	sessions, was, is := len(s.model.seats), s.crowd.mode, s.room.mode
 	holds := map[Mode]bool{Full: n <= 2 && sessions <= 10, Merged: n <= 4 && unlike <= 2, Counted: true}
 	well := map[Mode]bool{Full: n <= 1 && sessions <= 8, Merged: n <= 3 && unlike <= 1}
-	quiet := !s.room.pending()
+	quiet := !s.room.hasPendingChange()
 	if is < was && !well[is] || (quiet || is == Full) && !holds[is] || quiet && well[is-1] {
 		s.fail("wrong mode: %v to %v with %d occupants, %d unlike, %d sessions", was, is, n, unlike, sessions)
 	}
@@ -173,7 +173,7 @@ func (s *sim) checkCrowd(want []string) {
 	var listed []string
 	for after, more := "", true; more; {
 		var page []Occupant
-		page, more = s.room.page(List{After: after})
+		page, more = s.room.listPage(List{After: after})
 		for _, o := range page {
 			listed, after = append(listed, shown(o)), o.User
 		}
@@ -205,12 +205,12 @@ func eachChange(out *Output, f func(*Change)) {
 var modeDefects = []injected.Bug{
 	ofModes("mode switches back without hysteresis", "borders", func(r *Room, _ Mode, out *Output) {
 		if len(out.Sends) > 0 && !r.Settling() {
-			r.mode = r.needs(100)
+			r.mode = r.requiredMode(100)
 		}
 	}),
 	ofModes("large room updates at a small room's rate", "ticks", func(r *Room, was Mode, out *Output) {
 		if r.mode > Full && r.flushed.Equal(r.now) {
-			r.flushed = r.now.Add(r.cfg.Coalesce - r.tick())
+			r.flushed = r.now.Add(r.cfg.Coalesce - r.tickInterval())
 		}
 	}),
 	ofModes("overflow of an update dropped", "convergence", func(r *Room, _ Mode, out *Output) {

@@ -9,9 +9,9 @@ import (
 	"muster/actors/core"
 )
 
-// change runs f, which may change what m shows, and keeps count: of the visible, of
-// the version, and of who differs from what subscribers were told.
-func (r *Room) change(m *member, f func()) {
+// changeMember runs f, which may change what m shows. It then updates the counts, the version, and the set of members
+// who differ from what subscribers last received.
+func (r *Room) changeMember(m *member, f func()) {
 	was, before := m.isVisible(), m.now
 	f()
 	is := m.isVisible()
@@ -19,13 +19,13 @@ func (r *Room) change(m *member, f func()) {
 		r.version++
 	}
 	if was != is {
-		r.move(m.now.User)
+		r.noteMembership(m.now.User)
 	}
 	if was && before.Sight != 0 {
-		r.unlike--
+		r.restricted--
 	}
 	if is && m.now.Sight != 0 {
-		r.unlike++
+		r.restricted++
 	}
 	switch {
 	case is && !was:
@@ -39,120 +39,120 @@ func (r *Room) change(m *member, f func()) {
 	} else if _, already := r.dirty[m]; !already {
 		r.dirty[m] = r.version
 	}
-	r.forget(m)
+	r.forgetMember(m)
 }
 
-// forget drops a member that neither occupies nor was told of.
-func (r *Room) forget(m *member) {
+// forgetMember drops a member who has no place and whom no subscriber knows about.
+func (r *Room) forgetMember(m *member) {
 	if len(m.places) == 0 && !m.isShown && !m.listedAhead {
 		delete(r.members, m.now.User)
 	}
 }
 
-// differs ignores the version alone: what is seen decides.
+// differs reports whether two occupants look different. It ignores the version and the reason.
 func differs(a, b Occupant) bool {
 	a.Version, a.Reason = b.Version, b.Reason
 	return a != b
 }
 
-// publish sends what is due: the change since the last one, and everything to the
-// edges in all.
+// publish returns the messages that are due: the next change, and the full list for the edge nodes in all.
 func (r *Room) publish(all []core.Edge) (sends []Send) {
 	if !r.settle.IsZero() {
 		if r.now.Before(r.settle) {
 			return nil
 		}
 		r.settle = time.Time{}
-		r.version++ // subscribers take the list even if it is the one that they had, or if nobody has come back
+		r.version++ // so that subscribers accept the list even if it is unchanged or empty
 		all = r.Edges()
 	}
-	if outgrown := r.mode == Full && r.large(); outgrown || r.pending() && !r.now.Before(r.flushed.Add(r.tick())) {
+	outgrown := r.mode == Full && r.isLarge()
+	if outgrown || r.hasPendingChange() && !r.now.Before(r.flushed.Add(r.tickInterval())) {
 		was := r.mode
-		if r.mode = r.nextMode(); r.mode != was && (was != Full || r.mode != Merged) { // no list goes on
+		if r.mode = r.nextMode(); r.mode != was && (was != Full || r.mode != Merged) { // lists start over
 			all = r.Edges()
 		}
-		sends = r.flush(was, all)
+		sends = r.flushChange(was, all)
 	}
 	all = slices.DeleteFunc(all, func(e core.Edge) bool { return !r.subscribed(e) })
 	if len(all) > 0 {
-		c := &Change{Mode: r.mode, Enter: r.whole(), All: true}
-		c.Version, c.Count = r.standing()
+		c := &Change{Mode: r.mode, Enter: r.initialList(), All: true}
+		c.Version, c.Count = r.listVersion()
 		sends = append(sends, Send{To: all, Change: c})
 	}
 	return sends
 }
 
-// pending reports that there is something to tell at the next tick.
-func (r *Room) pending() bool { return len(r.dirty) > 0 || r.nextMode() != r.mode }
+// hasPendingChange reports whether the next tick has something to publish.
+func (r *Room) hasPendingChange() bool { return len(r.dirty) > 0 || r.nextMode() != r.mode }
 
-// standing is the version and the count that go with a list.
-func (r *Room) standing() (version uint64, count int) {
+// listVersion returns the version and the count that accompany a list.
+func (r *Room) listVersion() (version uint64, count int) {
 	if r.mode > Full {
-		return r.told, len(r.roll)
+		return r.published, len(r.roster)
 	}
 	return r.version, r.visible
 }
 
-// whole is what a subscriber begins with.
-func (r *Room) whole() []Occupant {
+// initialList returns the occupants that a new subscriber receives.
+func (r *Room) initialList() []Occupant {
 	switch r.mode {
 	case Merged:
-		return r.roll.unlike()
+		return r.roster.restricted()
 	case Counted:
 		return nil
 	}
-	return r.tell()
+	return r.listVisible()
 }
 
-// flush makes what is known what is shown, and tells it to all edges but those in skip. was is the mode so far.
-func (r *Room) flush(was Mode, skip []core.Edge) []Send {
+// flushChange publishes the pending changes to all edge nodes except those in skip. was is the previous mode.
+func (r *Room) flushChange(was Mode, skip []core.Edge) []Send {
 	to := slices.DeleteFunc(r.Edges(), func(e core.Edge) bool { return slices.Contains(skip, e) })
-	due, before := slices.Collect(maps.Keys(r.dirty)), len(r.roll)
+	due, before := slices.Collect(maps.Keys(r.dirty)), len(r.roster)
 	if r.mode == Merged && len(to) > 0 {
-		due = r.oldest(due)
+		due = r.oldestDirty(due)
 	}
 	slices.SortFunc(due, byUser)
-	c := r.commit(due)
-	if max(was, r.mode) > Full { // the mode, or what has waited, is news under any version
+	c := r.markPublished(due)
+	if max(was, r.mode) > Full { // a new mode or a delayed change needs a new version
 		r.version++
 	}
-	r.told, r.flushed = r.version, r.now
-	c.Version, c.Count = r.standing()
+	r.published, r.flushed = r.version, r.now
+	c.Version, c.Count = r.listVersion()
 	if len(to) == 0 || r.mode == Counted && c.Count == before {
 		return nil
 	}
 	return []Send{{To: to, Change: c}}
 }
 
-// oldest are those who have waited longest, as many as fit into a change. The others wait for the next one.
-func (r *Room) oldest(due []*member) []*member {
+// oldestDirty returns the members who have waited longest, as many as fit into one change.
+func (r *Room) oldestDirty(due []*member) []*member {
 	slices.SortFunc(due, func(a, b *member) int { return cmp.Or(cmp.Compare(r.dirty[a], r.dirty[b]), byUser(a, b)) })
-	return due[:fitting(len(due), r.cfg.Page, func(i int) *Occupant { return &due[i].now })]
+	return due[:countFitting(len(due), r.cfg.Page, func(i int) *Occupant { return &due[i].now })]
 }
 
-// commit takes members, by user, as told, and returns the change that does so.
-func (r *Room) commit(due []*member) *Change {
+// markPublished marks members, sorted by user, as published, and returns the change that describes them.
+func (r *Room) markPublished(due []*member) *Change {
 	c := &Change{Mode: r.mode}
 	var added []*member
 	for _, m := range due {
 		if r.mode != Counted {
-			c.name(m)
+			c.addMember(m)
 		}
 		if m.isVisible() && !m.isShown {
 			added = append(added, m)
 		}
 		m.shown, m.isShown, m.listedAhead = m.now, m.isVisible(), false
 		delete(r.dirty, m)
-		r.forget(m)
+		r.forgetMember(m)
 	}
 	if r.cfg.Grows {
-		r.roll = slices.DeleteFunc(r.roll, func(m *member) bool { return !m.isShown }).with(added)
+		r.roster = slices.DeleteFunc(r.roster, func(m *member) bool { return !m.isShown }).with(added)
 	}
 	return c
 }
 
-// name adds what has become of a member since it was told.
-func (c *Change) name(m *member) {
+// addMember adds what has happened to a member since it was last published.
+func (c *Change) addMember(m *member) {
 	switch {
 	case m.isVisible() && !m.isShown:
 		c.Enter = append(c.Enter, m.now)
@@ -162,16 +162,16 @@ func (c *Change) name(m *member) {
 		o.Same = !m.listedAhead && !differs(was, o)
 		c.Update = append(c.Update, o)
 	default:
-		// As it was last told: what changed while it hid stays hidden.
+		// Use the last published state, so that changes made while hidden are not revealed.
 		gone := m.shown
 		gone.Reason = m.now.Reason
 		c.Leave = append(c.Leave, gone)
 	}
 }
 
-// tell lists the visible occupants, by user. Whom it lists before subscribers were
-// told, or no longer lists, the next change must name whatever happens until then.
-func (r *Room) tell() []Occupant {
+// listVisible returns the visible occupants, sorted by user. The list may be ahead of the published changes. The next
+// change must then include every member for whom it is, even if they revert meanwhile.
+func (r *Room) listVisible() []Occupant {
 	all := make([]Occupant, 0, r.visible)
 	for _, user := range slices.Sorted(maps.Keys(r.members)) {
 		m := r.members[user]
@@ -188,7 +188,7 @@ func (r *Room) tell() []Occupant {
 	return all
 }
 
-// Edges are those with subscribers, in order.
+// Edges returns the edge nodes that have subscribers, sorted.
 func (r *Room) Edges() []core.Edge {
 	to := make([]core.Edge, len(r.edges))
 	for i, s := range r.edges {
@@ -200,13 +200,15 @@ func (r *Room) Edges() []core.Edge {
 func (r *Room) unsubscribe(p *place) {
 	if p.subscribe {
 		p.subscribe = false
-		r.count(p.conn.Holder(), -1)
+		r.addSubscribers(p.conn.Holder(), -1)
 	}
 }
 
-// count adds n subscribers to an edge.
-func (r *Room) count(e core.Edge, n int) {
-	i, ok := slices.BinarySearchFunc(r.edges, e, func(s subscribers, e core.Edge) int { return order(s.edge, e) })
+// addSubscribers adds n to an edge node's subscriber count.
+func (r *Room) addSubscribers(e core.Edge, n int) {
+	i, ok := slices.BinarySearchFunc(r.edges, e, func(s subscribers, e core.Edge) int {
+		return compareEdges(s.edge, e)
+	})
 	if !ok {
 		r.edges = slices.Insert(r.edges, i, subscribers{edge: e})
 	}
@@ -219,6 +221,6 @@ func (r *Room) subscribed(e core.Edge) bool {
 	return slices.ContainsFunc(r.edges, func(s subscribers) bool { return s.edge == e })
 }
 
-func order(a, b core.Edge) int {
+func compareEdges(a, b core.Edge) int {
 	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Incarnation, b.Incarnation))
 }

@@ -8,36 +8,40 @@ import (
 	"muster/actors/core"
 )
 
-// Room is one room. It is not safe for concurrent use.
+// Room is the occupancy of one room. It is not safe for concurrent use.
+//
+// Each session has at most one place. A member is visible while it has an occupying place and is not hidden. A member
+// is in dirty exactly while subscribers may have a different view of it than member.now, and version rises with every
+// visible change. A place is in lost exactly while it is in its grace period.
 type Room struct {
-	cfg     Config
-	now     time.Time
-	version uint64
-	places  map[holder]*place
-	members map[string]*member // by user: who occupies, or was last shown
-	visible int
-	unlike  int    // of the visible, those with a Sight
-	lost    graces // places without a conn
-	edges   []subscribers
-	typists []typist
-	present map[string]int  // places that attend, by user
-	stirred bool            // in this step
-	moved   map[string]bool // of a channel: see Moved
+	cfg              Config
+	now              time.Time
+	version          uint64
+	places           map[holder]*place
+	members          map[string]*member // by user: occupants, and those whose leave is not published yet
+	visible          int
+	restricted       int    // visible occupants with a Sight
+	lost             graces // places in their grace period
+	edges            []subscribers
+	typists          []typist
+	connected        map[string]int  // connected places, by user
+	connectedChanged bool            // in this step
+	moved            map[string]bool // users who joined or left a channel
 
-	mode    Mode               // of the last change
-	told    uint64             // its version
-	roll    roll               // of a room that grows
-	dirty   map[*member]uint64 // members that the next change names, and since which version
-	flushed time.Time
-	settle  time.Time // nothing is published before; zero: settled
+	mode      Mode               // of the last change
+	published uint64             // its version
+	roster    roster             // with Config.Grows
+	dirty     map[*member]uint64 // members with unpublished changes, and the version of the first
+	flushed   time.Time
+	settle    time.Time // nothing is published before this time; zero once settled
 }
 
-// holder is who has a place. Two users may have the same id of a session: a tab keeps it when another one signs in.
+// holder identifies a place. It includes the user because a tab keeps its session ID when another user signs in.
 type holder struct{ user, session string }
 
 func (in Enter) holder() holder { return holder{in.User, in.Session} }
 
-// place is one session's place.
+// place is the presence of one session in the room.
 type place struct {
 	holder
 	conn      core.Conn
@@ -47,49 +51,49 @@ type place struct {
 	occupy    bool
 	subscribe bool
 	lost      bool
-	attends   bool
+	connected bool
 	until     time.Time // with lost
 	heapIndex int       // with lost
 	reason    core.Reason
 }
 
-// member is one user: its occupancy, and what subscribers were last told.
+// member is one user's occupancy, and what subscribers last received about it.
 type member struct {
 	now    Occupant
 	places []*place // that occupy
 	hidden bool
-	shown  Occupant // as it was last told; of use with isShown or listedAhead
+	shown  Occupant // as last published; valid with isShown or listedAhead
 
-	isShown     bool // subscribers were told that it is here
-	listedAhead bool // a list went out that was ahead of what subscribers were told
+	isShown     bool // subscribers know that it is here
+	listedAhead bool // a list was sent that was ahead of the published changes
 }
 
 func (m *member) isVisible() bool { return len(m.places) > 0 && !m.hidden }
 
-// subscribers is how many live places of an edge subscribe.
+// subscribers counts the live, subscribing places of an edge node.
 type subscribers struct {
 	edge core.Edge
 	n    int
 }
 
-// New makes an empty room whose version continues after version. While it settles,
-// at most until settle, it publishes nothing; zero: it does not settle.
+// New returns an empty room whose versions continue after version. Unless settle is zero, the room publishes nothing
+// until then or until it receives Settled.
 func New(cfg Config, version uint64, settle time.Time) *Room {
 	r := &Room{cfg: cfg.withDefaults(), version: version, settle: settle,
 		places: map[holder]*place{}, members: map[string]*member{}, dirty: map[*member]uint64{}}
-	if r.mode = r.needs(100); cfg.Counts {
-		r.present = map[string]int{}
+	if r.mode = r.requiredMode(100); cfg.TracksConnected {
+		r.connected = map[string]int{}
 	}
 	return r
 }
 
-// Version is the number of the last visible change.
+// Version returns the number of the last visible change.
 func (r *Room) Version() uint64 { return r.version }
 
-// Settling reports that not all who are here may be known yet.
+// Settling reports whether some occupants may not have been announced yet.
 func (r *Room) Settling() bool { return !r.settle.IsZero() }
 
-// Empty reports whether nothing would be lost with the room.
+// Empty reports whether the room can be discarded without losing state.
 func (r *Room) Empty() bool { return len(r.places) == 0 && len(r.dirty) == 0 && r.settle.IsZero() }
 
 // Step applies one input at time now and returns what its caller must do. It never
@@ -99,18 +103,18 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		now = r.now
 	}
 	r.now = now
-	var all []core.Edge // edges that get everything
+	var all []core.Edge // edge nodes that need the full list
 	switch in := in.(type) {
 	case Enter:
-		all = r.firstOfEdge(in)
+		all = r.newlySubscribedEdge(in)
 		out.Reply = r.enter(in)
 	case Leave:
 		if p := r.places[holder{in.User, in.Session}]; p != nil && in.ends(p) {
-			grace := r.grace(in.Cause)
+			grace := r.graceFor(in.Cause)
 			if in.Grace != nil {
 				grace = *in.Grace
 			}
-			r.lose(p, in.Cause, grace)
+			r.loseConn(p, in.Cause, grace)
 		}
 		out.Reply = &Reply{Version: r.version, Count: r.visible}
 	case List:
@@ -120,7 +124,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case Typing:
 		out.Sends = r.typing(in)
 	case Announce:
-		all = r.announce(in)
+		all = r.applyAnnouncement(in)
 	case EdgeLost:
 		r.loseEdge(in.Edge, nil, core.NodeLost)
 	case Handover:
@@ -128,22 +132,22 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case Evict:
 		r.evict(in.User)
 	case ExtendGrace:
-		r.extend(in.Until)
+		r.extendGraces(in.Until)
 	case Settled:
 		if !r.settle.IsZero() {
 			r.settle = r.now
 		}
 	case Tick:
-		r.expire()
+		r.expireGraces()
 	}
-	out.Stirred, r.stirred = r.stirred, false
-	large := r.large() // then it answers with what has been told
+	out.ConnectedChanged, r.connectedChanged = r.connectedChanged, false
+	large := r.isLarge() // a large room replies with its published state
 	if !large {
-		r.answer(in, out.Reply)
+		r.fillReply(in, out.Reply)
 	}
 	out.Sends = append(out.Sends, r.publish(all)...)
 	if large {
-		r.answer(in, out.Reply)
+		r.fillReply(in, out.Reply)
 	}
 	return out
 }
@@ -158,8 +162,8 @@ func (r *Room) Deadline() (at time.Time, ok bool) {
 	}
 	if !r.settle.IsZero() {
 		earliest(r.settle)
-	} else if r.pending() {
-		earliest(r.flushed.Add(r.tick()))
+	} else if r.hasPendingChange() {
+		earliest(r.flushed.Add(r.tickInterval()))
 	}
 	if len(r.lost) > 0 {
 		earliest(r.lost[0].until)
@@ -168,11 +172,11 @@ func (r *Room) Deadline() (at time.Time, ok bool) {
 }
 
 func (r *Room) enter(in Enter) *Reply {
-	if refused := r.refuse(in); refused != nil {
+	if refused := r.checkEnter(in); refused != nil {
 		refused.Version = r.version
 		return refused
 	}
-	r.admit(in)
+	r.admitSession(in)
 	p := r.places[in.holder()]
 	reply := &Reply{InfoAt: p.infoAt}
 	if m := r.members[in.User]; m != nil && m.isVisible() {
@@ -181,7 +185,7 @@ func (r *Room) enter(in Enter) *Reply {
 	return reply
 }
 
-func (r *Room) refuse(in Enter) *Reply {
+func (r *Room) checkEnter(in Enter) *Reply {
 	p, m, places := r.places[in.holder()], r.members[in.User], r.cfg.Places
 	if r.cfg.Grows {
 		places = maxPlaces
@@ -199,9 +203,8 @@ func (r *Room) refuse(in Enter) *Reply {
 	return nil
 }
 
-// admit gives the session its place. An older attempt than the one that holds a live
-// place changes nothing.
-func (r *Room) admit(in Enter) {
+// admitSession creates or updates a session's place. An attempt older than that of a live place changes nothing.
+func (r *Room) admitSession(in Enter) {
 	p := r.places[in.holder()]
 	switch {
 	case p == nil:
@@ -213,15 +216,15 @@ func (r *Room) admit(in Enter) {
 	r.unsubscribe(p)
 	r.endGrace(p)
 	p.conn, p.attempt, p.reason = in.Conn, in.Attempt, core.NoReason
-	r.attend(p, true)
+	r.setConnected(p, true)
 	p.subscribe = in.Subscribe
 	if p.subscribe {
-		r.count(p.conn.Holder(), 1)
+		r.addSubscribers(p.conn.Holder(), 1)
 	}
 	r.occupy(p, in)
 }
 
-// occupy makes the user an occupant by place p, or no longer one.
+// occupy applies in.Occupy to place p.
 func (r *Room) occupy(p *place, in Enter) {
 	if !in.Occupy {
 		r.vacate(p, core.ReasonExplicit)
@@ -232,17 +235,17 @@ func (r *Room) occupy(p *place, in Enter) {
 		m = &member{}
 		r.members[in.User] = m
 	}
-	r.change(m, func() {
+	r.changeMember(m, func() {
 		if len(m.places) == 0 {
 			m.now = Occupant{User: in.User, EnteredAt: r.now.UnixMilli()}
 		}
 		if len(m.places) == 0 || m.now.Version.Less(in.Version) {
-			r.show(m, in.State, in.Version, in.Hidden, in.Sight)
+			r.setState(m, in.State, in.Version, in.Hidden, in.Sight)
 		}
 		if in.EnteredAt > 0 { // the user is in the room since the earliest of its places
 			m.now.EnteredAt = min(m.now.EnteredAt, in.EnteredAt)
 		}
-		if !p.occupy || p.info != in.Info { // who comes back says nothing new
+		if !p.occupy || p.info != in.Info { // a returning session keeps the time of its info
 			p.info, p.infoAt = in.Info, in.InfoAt
 			if p.infoAt == 0 {
 				p.infoAt = max(r.now.UnixMilli(), m.infoAt()+1)
@@ -254,17 +257,17 @@ func (r *Room) occupy(p *place, in Enter) {
 		}
 		m.now.Info = m.info()
 	})
-	r.succeed(m)
+	r.endLostPlaces(m)
 }
 
-// vacate ends the occupancy of place p; the user leaves with its last one.
+// vacate stops place p from occupying. The user leaves with their last occupying place.
 func (r *Room) vacate(p *place, why core.Reason) {
 	if !p.occupy {
 		return
 	}
 	p.occupy = false
 	m := r.members[p.user]
-	r.change(m, func() {
+	r.changeMember(m, func() {
 		m.places = slices.DeleteFunc(m.places, func(q *place) bool { return q == p })
 		switch {
 		case len(m.places) > 0:
@@ -275,7 +278,7 @@ func (r *Room) vacate(p *place, why core.Reason) {
 	})
 }
 
-// infoAt is when the user last said an info.
+// infoAt returns when the user last set an info.
 func (m *member) infoAt() (at int64) {
 	for _, p := range m.places {
 		at = max(at, p.infoAt)
@@ -283,7 +286,7 @@ func (m *member) infoAt() (at int64) {
 	return at
 }
 
-// info is what the user shows: the newest of its places that have one.
+// info returns the newest non-empty info among the user's places.
 func (m *member) info() string {
 	var by *place
 	for _, p := range m.places {
@@ -299,14 +302,14 @@ func (m *member) info() string {
 
 func (r *Room) update(in Update) {
 	m := r.members[in.User]
-	if m == nil || len(m.places) == 0 || in.Version.Less(m.now.Version) { // the same: what everyone may see has changed
+	if m == nil || len(m.places) == 0 || in.Version.Less(m.now.Version) { // an equal version changes the visibility
 		return
 	}
-	r.change(m, func() { r.show(m, in.State, in.Version, in.Hidden, in.Sight) })
+	r.changeMember(m, func() { r.setState(m, in.State, in.Version, in.Hidden, in.Sight) })
 }
 
-// show sets a state. Hiding looks like leaving on purpose, and its end like entering.
-func (r *Room) show(m *member, s core.State, v core.Version, hidden bool, sight uint64) {
+// setState sets a member's public state. Hiding looks like an explicit leave, and unhiding like entering.
+func (r *Room) setState(m *member, s core.State, v core.Version, hidden bool, sight uint64) {
 	if hidden {
 		m.now.Reason = core.ReasonExplicit
 	} else if m.hidden && !m.isShown {
@@ -315,24 +318,24 @@ func (r *Room) show(m *member, s core.State, v core.Version, hidden bool, sight 
 	m.now.State, m.now.Version, m.now.Sight, m.hidden = s, v, sight, hidden
 }
 
-// answer says who is here in the reply to an Enter or a List.
-func (r *Room) answer(in Input, reply *Reply) {
+// fillReply adds the occupants to the reply to an Enter or a List.
+func (r *Room) fillReply(in Input, reply *Reply) {
 	list, lists := in.(List)
 	if _, enters := in.(Enter); !lists && (!enters || reply.Code != OK) {
 		return
 	}
-	reply.Version, reply.Count = r.standing()
+	reply.Version, reply.Count = r.listVersion()
 	reply.Mode, reply.Partial = r.mode, r.Settling()
 	switch {
-	case reply.Partial && r.large(), r.cfg.Channel && !lists:
+	case reply.Partial && r.isLarge(), r.cfg.Channel && !lists:
 	case lists && r.mode > Full:
-		reply.Occupants, reply.More = r.page(list)
+		reply.Occupants, reply.More = r.listPage(list)
 	default:
-		reply.Occupants = r.whole()
+		reply.Occupants = r.initialList()
 	}
 }
 
-// Users are all who have a place, sorted.
+// Users returns all users who have a place, sorted.
 func (r *Room) Users() (users []string) {
 	for _, p := range r.places {
 		users = append(users, p.user)

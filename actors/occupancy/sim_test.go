@@ -266,7 +266,7 @@ func (s *sim) replicate(in Input, out Output) {
 // move gives the room to another node in good order: it begins anew and settles. What was in grace is handed over, early
 // or late, the rest is announced by the edges. A conn may end meanwhile, which its edge then does not announce.
 func (s *sim) move() {
-	handed := s.room.Leaving()
+	handed := s.room.Handovers()
 	fmt.Fprintf(&s.trace, "%v moves with %d\n", s.now.Sub(start), len(handed))
 	s.room = New(s.bug.config(), 0, s.now.Add(3*time.Second))
 	clear(s.versions)
@@ -361,7 +361,7 @@ func (s *sim) check() {
 	if !slices.Equal(got, want) || s.room.visible != len(want) {
 		s.fail("room has %v (%d), rules say %v\n%s", got, s.room.visible, want, s.tail())
 	}
-	if s.room.pending() {
+	if s.room.hasPendingChange() {
 		return
 	}
 	if s.crowd != nil {
@@ -489,7 +489,7 @@ func FuzzRoom(f *testing.F) {
 				Typing{User: fmt.Sprint("u", op%6)}, Handover{Enter: s.place(), Until: s.now.Add(time.Duration(op) * time.Second)}, nil}[int(op)%10]
 			s.now = s.now.Add(time.Duration(op) * 40 * time.Millisecond)
 			s.room.Step(s.now, in)
-			if n := len(s.room.tell()); n != s.room.visible {
+			if n := len(s.room.listVisible()); n != s.room.visible {
 				t.Fatalf("%d occupants, counted %d", n, s.room.visible)
 			}
 			s.room.Deadline()

@@ -6,22 +6,22 @@ import (
 	"muster/actors/core"
 )
 
-// Config bounds a room. The zero value of a field means its default.
+// Config holds a room's limits. The zero value of a field selects its default.
 type Config struct {
 	Occupants int // visible occupants; default 200
 	Places    int // sessions, occupying or subscribed; default 4,000
 	Info      int // bytes of an occupant's info; default 1,024
 
-	Grows bool // beyond Occupants and Places it changes its mode, and refuses nobody
+	Grows bool // beyond Occupants and Places, the room changes its mode instead of rejecting
 	Names int  // visible occupants up to which the mode is Merged; default 5,000
 	Page  int  // occupants in a page, and in a merged change; default 500
 
-	Counts  bool // who is Present
-	Channel bool // it is one of Pusher's protocol: see channel.go
+	TracksConnected bool // enables IsConnected
+	Channel         bool // a channel of the Pusher protocol; see channel.go
 
-	Coalesce time.Duration // least time between two changes; default 100 ms
+	Coalesce time.Duration // minimum time between two changes; default 100 ms
 
-	// Grace after a lost conn, by cause: Gone 5 s; Silence and NodeLost 15 s; Drain 60 s.
+	// Grace periods after a lost connection, by cause: Gone 5 s; Silence and NodeLost 15 s; Drain 60 s.
 	// Causes that are not listed here end a place at once.
 	GraceGone, GraceSilence, GraceDrain time.Duration
 }
@@ -45,11 +45,10 @@ func set[T int | time.Duration](v *T, def T) {
 	}
 }
 
-// Input is what may happen to a room.
+// Input is an input of Room.Step.
 type Input interface{ input() }
 
-// Enter takes a place, or changes what the session's place is. The newest attempt of
-// a session wins, equal ones by arrival.
+// Enter creates or updates a session's place. The highest attempt of a session wins, and the later of equal ones.
 type Enter struct {
 	User, Session string
 	Conn          core.Conn
@@ -57,32 +56,31 @@ type Enter struct {
 	Occupy        bool
 	Subscribe     bool
 	Info          string     // the user shows the newest of its places that have one
-	InfoAt        int64      // Unix ms, as Reply said, of a place that the room had before it moved; 0: now
-	EnteredAt     int64      // likewise, of the user
-	State         core.State // the public state of the user …
+	InfoAt        int64      // Unix ms, from an earlier Reply if the room has moved since; 0 means now
+	EnteredAt     int64      // likewise
+	State         core.State // the user's public state
 	Version       core.Version
 	Hidden        bool
 	Sight         uint64
 }
 
-// Leave ends a place, at once or after its grace. It is ignored unless
-// Conn is the place's present one; or, without the ID of a Conn, if it is a goodbye of a
-// session that has lost the conn by which it entered.
+// Leave ends a place, immediately or after its grace period. Conn must be the place's current connection. The exception
+// is a goodbye from a session that has already lost that connection, which has no connection ID.
 type Leave struct {
 	User, Session string
 	Conn          core.Conn
 	Attempt       uint64
 	Cause         core.Cause
-	Grace         *time.Duration // of the session; nil: as of any with this cause
+	Grace         *time.Duration // the session's own grace period; nil selects the default for Cause
 }
 
-// List asks who is here, by user: all, or beyond the mode Full a page.
+// List requests the occupants, sorted by user. In the modes beyond Full it returns one page.
 type List struct {
 	After string
-	Limit int // 0: as many as a page may have
+	Limit int // 0 selects the maximum
 }
 
-// Update tells the public state of an occupant. Older versions are ignored.
+// Update sets the public state of an occupant. Older versions are ignored.
 type Update struct {
 	User    string
 	State   core.State
@@ -91,7 +89,7 @@ type Update struct {
 	Sight   uint64
 }
 
-// Typing goes from an occupant to the subscribers.
+// Typing is a typing indicator from an occupant for the subscribers.
 type Typing struct {
 	User string
 	Conn core.Conn
@@ -99,35 +97,33 @@ type Typing struct {
 	Stop bool
 }
 
-// Announce is the complete set of the places that an edge holds in this room. A live
-// place of that edge which is not in it has lost its conn. The edge is answered with
-// everything there is to know.
+// Announce lists all places that an edge node holds in this room. Any other live place of that edge node has lost its
+// connection. The edge node receives the full list in return.
 type Announce struct {
 	Edge   core.Edge
 	Places []Enter
 }
 
-// EdgeLost says that an edge process is gone.
+// EdgeLost reports that an edge process is gone.
 type EdgeLost struct{ Edge core.Edge }
 
-// ExtendGrace lengthens every running grace to Until (storm guard).
+// ExtendGrace extends every running grace period to Until. The storm guard uses it.
 type ExtendGrace struct{ Until time.Time }
 
-// Handover is an occupant's place in grace that the room had on another node, which gave the shard away in good order.
-// What is known here already counts more.
+// Handover is a place in grace from the shard's previous leader. A place that the room already has takes precedence.
 type Handover struct {
 	Enter  Enter       // as an edge would announce it
 	Reason core.Reason // why it leaves when its grace is over
 	Until  time.Time   // when its grace is over
 }
 
-// Evict ends all places by which a user occupies, at once. Their edges are not told.
+// Evict immediately ends all occupying places of a user, without notifying their edge nodes.
 type Evict struct{ User string }
 
-// Settled ends settling: every edge has announced.
+// Settled reports that every edge node has announced its places.
 type Settled struct{}
 
-// Tick ends the graces that are over; nothing else does.
+// Tick ends the grace periods that are over. No other input does.
 type Tick struct{}
 
 func (Enter) input()       {}
@@ -143,19 +139,19 @@ func (Evict) input()       {}
 func (Settled) input()     {}
 func (Tick) input()        {}
 
-// Occupant is what a room shows of a user.
+// Occupant is what subscribers see of a user.
 type Occupant struct {
 	User      string
 	State     core.State
 	Version   core.Version // of State
 	Info      string
 	EnteredAt int64       // Unix ms
-	Reason    core.Reason // when it left
-	Sight     uint64      // not 0: not all see the user alike, and some may see another state since it was another number
-	Same      bool        // of an update: nothing but Sight has changed
+	Reason    core.Reason // why the user left
+	Sight     uint64      // nonzero if visibility is restricted; changes whenever some watcher's view may
+	Same      bool        // in an update: only Sight has changed
 }
 
-// Code says how a command ended.
+// Code is the result of a command.
 type Code uint8
 
 const (
@@ -173,12 +169,12 @@ type Reply struct {
 	Occupants []Occupant // by user; after Enter as in a Change with All; not after Leave
 	More      bool       // after List: there is another page
 	Count     int
-	Partial   bool  // not all who are here may be known yet; a change with All follows
-	InfoAt    int64 // after Enter: since when the place says its info, Unix ms
-	EnteredAt int64 // likewise, since when the user occupies
+	Partial   bool  // the room is settling; a change with All follows
+	InfoAt    int64 // after Enter: when the info was set, Unix ms
+	EnteredAt int64 // after Enter: when the user entered, Unix ms
 }
 
-// Change is what happened since the last one, each list by user.
+// Change describes what happened since the previous change. Each list is sorted by user.
 type Change struct {
 	Version uint64
 	Enter   []Occupant
@@ -190,17 +186,16 @@ type Change struct {
 	All bool
 }
 
-// Send is one message for each edge in To, which are in order. One of Change and
-// Typing is set.
+// Send is one message for each edge node in To, which is sorted. Either Change or Typing is set.
 type Send struct {
 	To     []core.Edge
 	Change *Change
 	Typing *Typing
 }
 
-// Output is what the caller must do after a step: the sends, then the reply.
+// Output is the result of a step. The caller delivers Sends, then Reply.
 type Output struct {
-	Sends   []Send
-	Stirred bool // Present may say something else
-	Reply   *Reply
+	Sends            []Send
+	ConnectedChanged bool // a result of IsConnected may have changed
+	Reply            *Reply
 }

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// A large room shows so many who begin to type in a second, and that these stop.
+// A large room forwards at most maxTypists typing indicators per second, and the stops of these.
 const (
 	maxTypists  = 3
 	typingShown = 6 * time.Second // unless it is renewed
 )
 
-// typist is somebody whom a large room shows typing.
+// typist is a user whom a large room shows as typing.
 type typist struct {
-	user  string // "": it has stopped
+	user  string // empty once they have stopped
 	since time.Time
 }
 
@@ -24,16 +24,16 @@ func (r *Room) typing(in Typing) []Send {
 		return nil
 	}
 	here := slices.ContainsFunc(m.places, func(p *place) bool { return p.conn == in.Conn && !p.lost })
-	if !here || r.large() && !r.showsTyping(m, in.Stop) {
+	if !here || r.isLarge() && !r.showsTyping(m, in.Stop) {
 		return nil
 	}
 	return []Send{{To: to, Typing: &in}}
 }
 
-// showsTyping decides for a large room.
+// showsTyping reports whether a large room forwards a typing indicator.
 func (r *Room) showsTyping(m *member, stop bool) bool {
 	if m.now.Sight != 0 && (r.mode != Merged || !m.isShown || m.shown.Sight == 0) {
-		return false // edges do not know who may see it
+		return false // edge nodes do not know who may see this user
 	}
 	r.typists = slices.DeleteFunc(r.typists, func(t typist) bool { return r.now.Sub(t.since) >= typingShown })
 	if stop {
