@@ -101,6 +101,7 @@ var rules = map[string]rule{
 		module:     []string{"actors/directory/query", "actors/link", "actors/presence", "clients/wire", "edge/publish", "node/config"},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},
+	"edge/request/runner": {module: []string{"actors/link", "clients/wire", "edge/hooks", "edge/request"}},
 	"edge": {
 		module: []string{
 			"node/config", "node/nonblock", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire",

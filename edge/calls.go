@@ -136,7 +136,7 @@ func (h *hub) ask(m *apiCall) {
 		return
 	}
 	n := h.expect(m.up.Shard, long, func(d *link.Down) {
-		h.full.note(h.edge.clock(), m.up.GetAct(), nil, d)
+		h.joins.Observe(m.up.GetAct(), d)
 		m.reply <- d
 	})
 	if !setCall(m.up, n) {

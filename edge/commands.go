@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"muster/actors/link"
-	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/edge/auth"
 	"muster/edge/publish"
@@ -119,7 +118,7 @@ func (h *hub) command(s *socket, c *wire.Command) {
 		o.waiting = append(o.waiting, c)
 		return
 	}
-	if s.phase() >= closing || s.holdBack(c) || h.seek(s, c) {
+	if s.phase() >= closing || s.holdBack(c) {
 		return
 	}
 	line := request.Of(c)
@@ -131,7 +130,7 @@ func (h *hub) command(s *socket, c *wire.Command) {
 	if answer := h.answers[line.Name]; answer != nil {
 		bad = answer(s, c)
 	} else {
-		h.request(s, c, line)
+		newSocketCommand(h, s, c).forward()
 	}
 	if bad != nil {
 		s.refuse(c.Id, bad.Code, bad.Message, bad.Retry)
@@ -192,17 +191,6 @@ func (h *hub) commandState(s *socket, c *wire.Command) *request.Fault {
 	return nil
 }
 
-// questions are what a command asks of one core, on their way to the hub of its shard.
-type questions struct {
-	s    *socket
-	c    *wire.Command
-	line *request.Command
-	list []*link.Up
-	span *tracing.Span
-
-	answered func() // nil: nobody else has to know
-}
-
 // asker is caller with what only the session's hub knows.
 func (s *socket) asker() request.Caller {
 	from := s.caller()
@@ -211,57 +199,6 @@ func (s *socket) asker() request.Caller {
 		from.Attributes = x.attributes
 	}
 	return from
-}
-
-func (h *hub) request(s *socket, c *wire.Command, line *request.Command) {
-	from := s.asker()
-	q := &questions{s: s, c: c, line: line, list: line.Asks(from, c), span: h.spanOf(s, c)}
-	if consents := request.Consents(from, c); consents != nil {
-		h.askConsent(q, consents)
-	} else if !h.askApplication(q) {
-		h.pass(h.edge.hubOf(q.list[0].Shard), q)
-	}
-}
-
-// askHere puts questions to a core, and answers when it has said yes to all of them, or no to one.
-func (h *hub) askHere(m *questions) {
-	s, c, line := m.s, m.c, m.line
-	left := len(m.list)
-	for _, up := range m.list {
-		if up.GetAct().GetInvisible() {
-			for _, o := range s.user.conns() { // as at a goodbye
-				h.stopTyping(o, "")
-			}
-		}
-		call := h.expect(up.Shard, long, func(d *link.Down) {
-			if h.full.note(h.edge.clock(), up.GetAct(), c, d); m.answered != nil {
-				m.answered()
-			}
-			switch bad := refusalOf(d); {
-			case left == 0: // refused already
-			case bad != nil:
-				left = 0
-				m.span.End(bad.Name)
-				s.turnAway(c, bad)
-			default:
-				h.hasDone(s, up.GetAct())
-				if left--; left == 0 {
-					m.span.End("")
-					h.answerRoom(s, line.Answer(c, d))
-				}
-			}
-		})
-		setCall(up, call)
-		h.traceCall(m.span, call, up)
-		switch known := h.full.answer(h.edge.clock(), up.GetAct(), c); {
-		case known != nil:
-			h.answered(call, known)
-		case up.GetAct().GetCommand() != nil && c.GetCast() == nil: // a move is over sooner than a client's backoff
-			h.upSoon(up.Shard, call, up)
-		case !h.up(up.Shard, up):
-			h.answered(call, nil)
-		}
-	}
 }
 
 // refusalOf is what a client is told when a core has said no, or nothing in time; nil: it has said yes.
@@ -274,15 +211,8 @@ func refusalOf(d *link.Down) *wire.Error {
 		e := wire.CodeLimitExceeded.Error("exceeds the limit on "+acted.Message, 0)
 		e.Users = acted.Refused
 		return e
-	case acted.GetCode() != link.Code_OK:
-		e := refusal(acted.Code, acted.Message)
-		e.Data = request.Present(acted)
-		e.RetryAfterMs = cmp.Or(acted.WaitMs, e.RetryAfterMs)
-		return e
-	case answer.GetCode() != link.Code_OK:
-		return refusal(answer.Code, answer.Message)
 	}
-	return nil
+	return request.Refusal(d, refusal)
 }
 
 func refusal(c link.Code, message string) *wire.Error {

@@ -45,6 +45,7 @@
 //	accept.go, origin.go, crowd.go, connect.go                 a socket comes in, in turn, and gets its first answer
 //	socket.go, table.go, wheel.go, drain.go                    what it is, its number, its deadlines, its end
 //	read.go, limits.go, commands.go, package request           a frame, its cost, and what is done with a command
+//	transport.go, packages request/runner and lobby            a command on its way to a core node, and its reply
 //	claims.go, typing.go, publish.go, contacts.go, reading.go  the commands that need more than a question to the core
 //	edge.go, hub.go, calls.go                                  the process's hubs, their mailbox, questions to shards
 //	cores.go, announce.go, stale.go                            links: who leads, what is told a new leader, what if nobody is heard
@@ -56,9 +57,8 @@
 //	trace.go                                                   the spans of commands and writes that are traced
 //	sequencer.go                                               the one way out to a client
 //	rooms.go, sight.go, window.go, sweep.go                    who is in a room, who sees whom, and how all are told
-//	lasting.go, largerooms.go, cast.go, check.go               what rooms that last say, and may be told
-//	conversations.go, followers.go, scatter.go                 who follows them; what asks several shards
-//	joined.go, games.go, package pass                          who joins a lobby enters it; the tokens of games
-//	joins.go, full.go                                          joins of a room take turns; a lobby that was just full
-//	finding.go, lobbylists.go                                  joins that look for their lobby; lists that are watched
+//	lasting.go, largerooms.go, cast.go                         what rooms that last say
+//	conversations.go, followers.go                             who follows them
+//	games.go, package pass                                     the tokens of games
+//	lobbylists.go                                              lists of lobbies that are watched
 package edge

@@ -21,6 +21,7 @@ import (
 	"muster/edge/auth"
 	"muster/edge/netpoll"
 	"muster/edge/pass"
+	"muster/edge/request/runner"
 	"muster/node/config"
 )
 
@@ -44,7 +45,7 @@ type Config struct {
 	AnyUser  func() bool // all nodes take users whose ids are no wire.ValidID, and JSON nested deeper than request.ShallowDepth [they do]
 
 	ClientRooms bool // tokens without caps may make rooms that last, and write there
-	Check       Check
+	Check       runner.Moderation
 
 	Subscription func(token string) error // what is wrong with that of a browser; nil: there is no Web Push
 	GameSecrets  []string                 // of the keys of join tokens; see package pass
@@ -92,6 +93,7 @@ func (c *Config) fill() error {
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
+	c.Check.Log = c.Log
 	patterns, skipped, err := ParseOrigins(c.Origins)
 	if err != nil {
 		return fmt.Errorf("edge: %w", err)

@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
@@ -258,8 +260,9 @@ func TestQuickGoesOn(t *testing.T) {
 		ann.asks(`"room.remove":{"room":"` + first + `","users":["bob"]}`)
 
 		arrives := func(join *wire.Command) link.Code {
-			late := request.Joining(0, join.GetRoomJoin(), first)
-			d, _ := c.edge.Call(t.Context(), request.Of(late).Asks(request.Caller{App: app, User: "bob"}, late)[0])
+			late := proto.CloneOf(join)
+			late.GetRoomJoin().Room = first
+			d, _ := c.edge.Call(t.Context(), request.Of(late).Messages(request.Caller{App: app, User: "bob"}, late)[0])
 			return d.GetActed().GetCode()
 		}
 		if code := arrives(join); code != link.Code_FULL {

@@ -14,7 +14,7 @@ func TestTextOfInvisible(t *testing.T) {
 			b, a := user(w, "b", "a"), user(w, "a")
 			hide := &wire.Command{Method: &wire.Command_Status{Status: &wire.Status{State: "invisible", Text: "x"}}}
 			if backend {
-				for _, up := range request.Of(hide).Asks(request.Caller{App: app, User: "a", Backend: true}, hide) {
+				for _, up := range request.Of(hide).Messages(request.Caller{App: app, User: "a", Backend: true}, hide) {
 					w.act("a", up.GetAct())
 				}
 			} else {

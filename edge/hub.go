@@ -13,6 +13,7 @@ import (
 	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/edge/lobby"
 )
 
 // hub is an actor that owns every shard whose number is its own modulo the count of hubs.
@@ -33,8 +34,7 @@ type hub struct {
 	late       map[*socket][]*wire.CastPush // what waits for those who do not keep up
 	batches    map[presence.Key]roomBatch   // by room, …
 	sayAt      int64                        // … and when they are due, clock ms; 0: in this turn
-	full       fullLobbies
-	joins      map[presence.Key]*joinQueue
+	joins      lobby.Gate
 	connects   connectQueue
 	answers    answers
 	traces     traces
@@ -120,10 +120,12 @@ func newHub(e *Edge, n int) *hub {
 		follows: make(map[*socket][]*followed), followerAt: make(map[followKey]int32),
 		behind: make(map[*socket][]presence.Key), late: make(map[*socket][]*wire.CastPush),
 		batches: make(map[presence.Key]roomBatch), pend: make(map[uint32]*pending),
-		changing: make(map[*socket]int), joins: make(map[presence.Key]*joinQueue),
-		turns: turns{next: make(chan func(), 1), quit: make(chan struct{})},
+		changing: make(map[*socket]int),
+		turns:    turns{next: make(chan func(), 1), quit: make(chan struct{})},
 	}
 	h.answers = h.answering()
+	// A join may wait as long as a crowd of connects does, since clients give both the same time.
+	h.joins = lobby.Gate{Clock: e.clock, MaxWait: crowdOver, Later: func(f func()) { h.tell(func(*hub) { f() }) }}
 	for i := n; i < shards; i += e.cfg.Hubs {
 		h.shards[i] = newShard()
 	}
@@ -241,14 +243,6 @@ func (h *hub) take(m any) {
 		}
 	case *entering:
 		h.enterHere(m)
-	case *joining:
-		h.queueJoin(m)
-	case joinsDue:
-		h.joinAnswered(m.joinQueue)
-	case *seated:
-		h.enterLobby(m)
-	case *entered:
-		h.answerEntered(m)
 	case *notEntered:
 		m.forgetRoom()
 	case *leaving:
@@ -263,16 +257,12 @@ func (h *hub) take(m any) {
 		h.renewRows(m.u)
 	case *publishing:
 		h.publishHere(m)
-	case *questions:
-		h.askHere(m)
+	case *socketCommand:
+		m.sendNow(h, nil)
+	case func(*hub):
+		m(h)
 	case *following:
 		h.followHere(m)
-	case *scattered:
-		h.askScattered(m)
-	case *workDone:
-		h.goOn(m)
-	case *checkDone:
-		h.release(m.q, m.bad)
 	case *listDue:
 		h.converseAgain(m.s)
 	case sweepDue:

@@ -12,6 +12,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/lobby"
 	"muster/edge/request"
 )
 
@@ -46,32 +47,34 @@ type listWatch struct {
 }
 
 func (h *hub) commandLobbies(s *socket, c *wire.Command) *request.Fault {
-	h.aside(s, c, func() *wire.Command {
+	x := newSocketCommand(h, s, c)
+	x.Hold()
+	x.Offload(func() {
 		if bad := s.listLobbies(c.Id, c.GetLobbyList()); bad != nil {
 			s.refuseAs(c.Id, bad)
 		}
-		return nil
-	})
+	}, func() { x.handOver(func() {}) })
 	return nil
 }
 
 // listLobbies answers, and then watches: no push precedes the answer, and none of a replaced list follows it.
 func (s *socket) listLobbies(id uint64, m *wire.LobbyList) *wire.Error {
-	e, app, a := s.edge, s.user.key.App, &link.Answer{}
+	e, app := s.edge, s.user.key.App
 	if others := e.lists.end(e, s, m.Watch); m.Watch != "" && others >= wire.MaxLobbyLists && !m.End {
 		return wire.CodeLimitExceeded.Error(fmt.Sprintf("a session can watch at most %d lists", wire.MaxLobbyLists), 0)
 	}
+	var a *link.Down
 	if !m.End {
-		a = e.asking().Lobbies(app, m)
+		a = e.directory().List(app, m)
 	}
-	if bad := notFound(a); bad != nil {
+	if bad := request.Refusal(a, refusal); bad != nil {
 		return bad
 	}
-	s.reply(&wire.Reply{Id: id, Body: &wire.Reply_LobbyList{LobbyList: request.LobbyPage(a, m.Watch)}})
+	s.reply(&wire.Reply{Id: id, Body: &wire.Reply_LobbyList{LobbyList: lobby.Page(a, m.Watch)}})
 	if m.Watch == "" || m.End {
 		return nil
 	}
-	w := &listWatch{s, m.Watch, listKey{app, checksum(request.Query(m))}, checksum(a.GetFound().GetPage())}
+	w := &listWatch{s, m.Watch, listKey{app, checksum(lobby.Query(m))}, checksum(lobby.Page(a, ""))}
 	if e.lists.add(e, w) {
 		go e.followList(w.list, m)
 	}
@@ -143,23 +146,23 @@ func (e *Edge) followList(list listKey, m *wire.LobbyList) {
 		if len(watches) == 0 {
 			return
 		}
-		e.tellPage(watches, e.asking().Lobbies(list.app, m))
+		e.tellPage(watches, e.directory().List(list.app, m))
 	}
 }
 
 // tellPage tells those who have another page. Who does not keep up gets a later one.
-func (e *Edge) tellPage(watches []*listWatch, a *link.Answer) {
-	sum, byName := checksum(a.GetFound().GetPage()), map[string]*broadcast{}
+func (e *Edge) tellPage(watches []*listWatch, a *link.Down) {
+	sum, byName := checksum(lobby.Page(a, "")), map[string]*broadcast{}
 	for _, w := range watches {
 		if w.s.phase() >= closing {
 			e.lists.end(e, w.s, w.name)
 			continue
 		}
-		if a.Code != link.Code_OK || w.told == sum || w.s.out.busy() {
+		if a.GetAnswer().Code != link.Code_OK || w.told == sum || w.s.out.busy() {
 			continue
 		}
 		if byName[w.name] == nil {
-			byName[w.name] = newBroadcast(&wire.Push{Lobbies: request.LobbyPage(a, w.name)})
+			byName[w.name] = newBroadcast(&wire.Push{Lobbies: lobby.Page(a, w.name)})
 		}
 		w.told = sum
 		e.lists.show(w, byName[w.name])

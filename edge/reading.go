@@ -154,12 +154,15 @@ func (h *hub) postOutbox(s *socket, p *wire.OutboxPush) {
 func (h *hub) commandAck(s *socket, c *wire.Command) *request.Fault {
 	r, m := s.session.reading(), c.GetAck()
 	if len(m.Rooms) > 0 {
-		h.ackRooms(s, c)
+		send := func(up *link.Up) { h.pass(h.edge.hubOf(up.Shard), &relayed{up.Shard, up}) }
+		newSocketCommand(h, s, c).AckRooms(s.asker(), send)
 		return nil
 	}
 	if s.has(isSessionless) {
-		list := []*link.Up{request.DeviceAck(s.caller(), m)}
-		h.askHere(&questions{s: s, c: c, line: request.Of(c), list: list, span: h.spanOf(s, c)})
+		x := newSocketCommand(h, s, c)
+		x.Route(s.caller(), c)
+		x.Messages, x.span = []*link.Up{request.DeviceAck(s.caller(), m)}, h.spanOf(s, c)
+		x.Submit(nil)
 		return nil
 	}
 	if r == nil {

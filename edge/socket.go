@@ -108,7 +108,7 @@ type rare struct {
 	read       *reading        // nil: the device does not read its user's outbox
 	guest      time.Duration   // as the token says
 	attributes string          // so are these
-	held       []*wire.Command // that wait, behind the first: see questions.hold and hub.watchDone
+	held       []*wire.Command // that wait, behind the first: see socketCommand.Hold and hub.watchDone
 }
 
 // unsaid stands for the last input of a user while it is not known: see hub.resumeIdle.

@@ -75,11 +75,11 @@ func (c *client) heard(after time.Duration, want ...string) {
 func (w *world) backend(command string, args ...any) *wire.Reply {
 	c := commandOf(w.t, fmt.Sprintf(command, args...))
 	line := request.Of(c)
-	d, err := w.edge.Call(w.t.Context(), line.Asks(request.Caller{App: app, Backend: true}, c)[0])
+	d, err := w.edge.Call(w.t.Context(), line.Messages(request.Caller{App: app, Backend: true}, c)[0])
 	if err != nil || d.GetActed().GetCode() != 0 {
 		return nil
 	}
-	return line.Answer(c, d)
+	return line.Reply(c, d)
 }
 
 func conversing(w *world, token string) *client {

@@ -7,9 +7,9 @@ import (
 
 	"muster/actors"
 	"muster/cluster"
-	"muster/edge"
 	"muster/edge/api"
 	"muster/edge/hooks"
+	"muster/edge/request/runner"
 	"muster/edge/secret"
 )
 
@@ -29,7 +29,7 @@ func (n *Node) startAudience() (err error) {
 }
 
 // startChecker makes what asks the application about messages, if it wants that.
-func (n *Node) startChecker() (check edge.Check, err error) {
+func (n *Node) startChecker() (check runner.Moderation, err error) {
 	c := n.cfg
 	if c.CheckHook == "" {
 		return check, nil
@@ -39,7 +39,7 @@ func (n *Node) startChecker() (check edge.Check, err error) {
 		n.clock.Now); err != nil {
 		return check, fmt.Errorf("check-hook: %w", err)
 	}
-	return edge.Check{Kinds: c.checkedKinds(), Ask: n.checker.Ask}, nil
+	return runner.Moderation{Kinds: c.checkedKinds(), Ask: n.checker.Ask}, nil
 }
 
 // startWebhook makes what sends the events, if there is a webhook. It begins with the

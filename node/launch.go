@@ -90,7 +90,7 @@ func (l *launcher) ask(app, room, id string, state []byte) (result string, err e
 	if result = "answered"; err != nil {
 		result, m.End, m.Address, m.Data = "refused", true, "", ""
 	}
-	d, lost := l.n.edge.Call(l.ctx, request.Of(c).Asks(from, c)[0])
+	d, lost := l.n.edge.Call(l.ctx, request.Of(c).Messages(from, c)[0])
 	if code := d.GetActed().GetCode(); code != link.Code_OK {
 		lost = errors.New(d.GetActed().GetMessage())
 	}

@@ -184,12 +184,12 @@ func (l *Log) Read(ctx context.Context, app string, before uint64, limit uint32)
 // tell gives a command to the room of a log.
 func (l *Log) tell(ctx context.Context, app string, c *wire.Command) (*wire.Reply, *request.Fault) {
 	line := request.Of(c)
-	down, err := l.cfg.Call(ctx, line.Asks(request.Caller{App: app, Backend: true}, c)[0])
+	down, err := l.cfg.Call(ctx, line.Messages(request.Caller{App: app, Backend: true}, c)[0])
 	switch acted := down.GetActed(); {
 	case err != nil || acted == nil:
 		return nil, &request.Fault{Code: wire.CodeNotReady, Message: "the shard did not respond", Retry: retryAfter}
 	case acted.Code != link.Code_OK:
 		return nil, &request.Fault{Code: publish.Refusal(acted.Code), Message: acted.Message}
 	}
-	return line.Answer(c, down), nil
+	return line.Reply(c, down), nil
 }

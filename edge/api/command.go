@@ -1,14 +1,14 @@
 package api
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"strings"
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/lobby"
 	"muster/edge/request"
+	"muster/edge/request/runner"
 )
 
 // check completes who makes a request, and says what is wrong with it.
@@ -25,47 +25,97 @@ func (a *API) check(ctx context.Context, from *request.Caller, c *wire.Command) 
 	return nil
 }
 
-// do runs a command for a user as its own client would, and waits until all of it is done. It returns the last thing
-// that the core has said.
-func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (last *link.Down, err error) {
-	if err := a.check(ctx, &from, c); err != nil {
-		return nil, err
-	}
-	return a.run(ctx, from, c)
+// do runs a command for a user and waits for its outcome. It returns the core node's last response.
+func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (*link.Down, error) {
+	x := a.run(ctx, from, c)
+	return x.last, x.err
 }
 
-// run is do for a command that was checked.
-func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) (last *link.Down, err error) {
-	asks := request.Of(c).Asks(from, c)
-	for _, up := range append(request.Consents(from, c), asks...) {
-		switch last, err = a.call(ctx, up); {
-		case err != nil && from.Linearizable:
-			return nil, unconfirmed()
-		case err != nil:
-			return nil, err
-		}
-		if err := refusalOf(last); err != nil {
-			return nil, err
-		}
-		if !slices.Contains(asks, up) {
-			request.Consented(asks[0].GetAct(), last.GetAnswer())
-		}
-	}
-	return last, nil
+// tell runs a command as a user or, if user is empty, as the backend itself, and returns its reply.
+func (a *API) tell(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
+	x := a.run(ctx, request.Caller{User: user}, c)
+	return x.reply, x.err
 }
 
-// refusalOf is the error for what a core has refused; nil: it has said yes.
+func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) *httpCommand {
+	x := &httpCommand{api: a, ctx: ctx, linearizable: from.Linearizable}
+	x.Transport, x.Command = x, c
+	switch x.err = a.check(ctx, &from, c); {
+	case x.err != nil:
+	case lobby.Handles(c):
+		(&lobby.Join{Run: &x.Run, From: from, Directory: a.directory(ctx)}).Start()
+	default:
+		x.Start(from, nil)
+	}
+	return x
+}
+
+// httpCommand is one command of an HTTP request while it runs. It implements runner.Transport by blocking in the
+// request's goroutine. If a shard does not respond, it sets err and abandons the run.
+type httpCommand struct {
+	runner.Run
+	api          *API
+	ctx          context.Context
+	linearizable bool
+
+	last  *link.Down
+	reply *wire.Reply
+	err   error
+}
+
+// call sends one message, and reports whether it got a response.
+func (x *httpCommand) call(up *link.Up) bool {
+	switch x.last, x.err = x.api.call(x.ctx, up); {
+	case x.err != nil && x.linearizable:
+		x.err = unconfirmed()
+	case x.err == nil && x.last.GetActed() == nil && x.last.GetAnswer() == nil:
+		x.err = wrongAnswer()
+	}
+	return x.err == nil
+}
+
+// Hold does nothing, because separate HTTP requests have no order.
+func (*httpCommand) Hold() {}
+
+func (x *httpCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
+	var responses []*link.Down
+	for _, up := range queries {
+		if !x.call(up) {
+			return
+		}
+		responses = append(responses, x.last)
+	}
+	then(responses)
+}
+
+func (*httpCommand) Offload(work, then func()) {
+	work()
+	then()
+}
+
+func (x *httpCommand) Send() {
+	for _, up := range x.Messages {
+		if !x.call(up) || !x.Receive(x.last) {
+			return
+		}
+	}
+}
+
+func (*httpCommand) Refusal(d *link.Down) *wire.Error { return request.Refusal(d, coreRefusal) }
+
+func (x *httpCommand) Finish(reply *wire.Reply, err *wire.Error) {
+	if x.reply = reply; err != nil {
+		x.err = errorOf(err)
+	}
+}
+
+// refusalOf returns the error in a core node's response, or nil if it reports success.
 func refusalOf(d *link.Down) error {
-	if answer := d.GetAnswer(); answer != nil {
-		return coreError(answer.Code, answer.Message)
+	if d.GetActed() == nil && d.GetAnswer() == nil {
+		return wrongAnswer()
 	}
-	if acted := d.GetActed(); acted != nil {
-		err := coreError(acted.Code, acted.Message)
-		if e, ok := err.(*Error); ok {
-			e.Data = Document(request.Present(acted))
-			e.RetryAfterMs = cmp.Or(acted.WaitMs, e.RetryAfterMs)
-		}
-		return err
+	if err := request.Refusal(d, coreRefusal); err != nil {
+		return errorOf(err)
 	}
-	return wrongAnswer()
+	return nil
 }

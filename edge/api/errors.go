@@ -46,12 +46,21 @@ func (e *Error) GetHeaders() http.Header {
 
 // Fail makes the error of a code, with its HTTP status.
 func Fail(code wire.Code, retryAfter time.Duration, format string, args ...any) *Error {
-	info, _ := code.Info()
-	e := code.Error(fmt.Sprintf(format, args...), retryAfter)
-	return &Error{
+	return errorOf(code.Error(fmt.Sprintf(format, args...), retryAfter))
+}
+
+// errorOf converts an error of the client protocol.
+func errorOf(e *wire.Error) *Error {
+	info, _ := wire.Code(e.Code).Info()
+	out := &Error{
 		Code: e.Code, Name: e.Name, Message: e.Message, Retryable: e.Retryable, RetryAfterMs: e.RetryAfterMs,
 		status: info.HTTP,
 	}
+	out.Data = append(out.Data, e.Data...)
+	for _, l := range e.Lobbies {
+		out.Lobbies = append(out.Lobbies, l.AppendJSON(nil))
+	}
+	return out
 }
 
 func badRequest(format string, args ...any) *Error {
@@ -103,6 +112,10 @@ func coreError(code link.Code, message string) error {
 	if code == link.Code_OK {
 		return nil
 	}
+	return errorOf(coreRefusal(code, message))
+}
+
+func coreRefusal(code link.Code, message string) *wire.Error {
 	wait := time.Duration(0)
 	switch code {
 	case link.Code_BUSY, link.Code_MOVING, link.Code_UNKNOWN_OUTCOME:
@@ -110,7 +123,7 @@ func coreError(code link.Code, message string) error {
 	case link.Code_OUTBOX_FULL, link.Code_UNAVAILABLE:
 		wait = time.Second
 	}
-	return Fail(publish.Refusal(code), wait, "%s", message)
+	return publish.Refusal(code).Error(message, wait)
 }
 
 // callError is a shard that did not answer. A command may have reached it all the same.

@@ -1,15 +1,14 @@
 package api
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/lobby"
 	"muster/edge/request"
 )
 
@@ -53,53 +52,22 @@ func (a *API) finding() {
 	}, a.findLobby)
 }
 
-func (a *API) asking(ctx context.Context) request.Ask {
-	return request.Asking(func(up *link.Up) (*link.Down, error) { return a.call(ctx, up) })
-}
-
-func notFound(answer *link.Answer) error {
-	err := coreError(answer.Code, answer.Message)
-	if e, ok := err.(*Error); ok {
-		e.RetryAfterMs = cmp.Or(answer.GetFound().GetWaitMs(), e.RetryAfterMs)
-	}
-	return err
-}
-
 func (a *API) listLobbies(ctx context.Context, in *lobbyListRequest) (out lobbyPageReply, _ error) {
 	from, m := request.Caller{}, in.Body.of
 	if err := a.check(ctx, &from, &wire.Command{Method: &wire.Command_LobbyList{LobbyList: m}}); err != nil {
 		return out, err
 	}
-	answer := a.asking(ctx).Lobbies(from.App, m)
-	return lobbyPageReply{request.LobbyPage(answer, "")}, notFound(answer)
+	d := a.directory(ctx).List(from.App, m)
+	return lobbyPageReply{lobby.Page(d, "")}, refusalOf(d)
 }
 
-func (a *API) findLobby(ctx context.Context, in *findRequest) (out foundReply, _ error) {
-	from, m, ask := request.Caller{User: in.User}, in.Body.of, a.asking(ctx)
+func (a *API) findLobby(ctx context.Context, in *findRequest) (foundReply, error) {
+	m := in.Body.of
 	m.ClientId = newID(m.ClientId)
-	if err := a.check(ctx, &from, request.Joining(0, m, m.Room)); err != nil {
-		return out, err
-	}
-	for {
-		if m.Seeks() {
-			answer := ask.Locate(from, m)
-			if err := notFound(answer); err != nil {
-				return out, err
-			}
-			m.Room = answer.GetFound().GetRoom()
-		}
-		c := request.Joining(0, m, m.Room)
-		down, err := a.run(ctx, from, c)
-		switch bad, refused := errors.AsType[*Error](err); {
-		case err == nil:
-			return foundReply{cmp.Or(request.Of(c).Answer(c, down).GetRoomJoin(), &wire.RoomState{Room: m.Room})}, nil
-		case refused && request.GoesOn(m, wire.Code(bad.Code)):
-			continue
-		case refused && request.WantsOthers(m, wire.Code(bad.Code)):
-			for _, l := range ask.Others(from.App, m) {
-				bad.Lobbies = append(bad.Lobbies, Document(l.AppendJSON(nil)))
-			}
-		}
-		return out, err
-	}
+	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
+	return foundReply{r.GetRoomJoin()}, err
+}
+
+func (a *API) directory(ctx context.Context) lobby.Directory {
+	return func(up *link.Up) (*link.Down, error) { return a.call(ctx, up) }
 }

@@ -10,7 +10,6 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/actions"
-	"muster/edge/request"
 )
 
 // Rooms that last. Their calls are the commands of clients, for a user or for the application itself.
@@ -161,15 +160,6 @@ func (a *API) members(tags []string) {
 		"The room's log records that the user joined, not that they were added."), a.joinRoom)
 	handle(a, op("quit-room", http.MethodPost, "/v1/rooms/{room}/quit", "Quit a room as a user",
 		"The room's log records that the user left, not that they were removed."), a.quitRoom)
-}
-
-// tell gives a room a command, and returns what it answers.
-func (a *API) tell(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
-	down, err := a.do(ctx, request.Caller{User: user}, c)
-	if err != nil {
-		return nil, err
-	}
-	return request.Of(c).Answer(c, down), nil
 }
 
 // newID is what an application leaves out that does not need to send a thing twice.

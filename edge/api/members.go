@@ -105,7 +105,7 @@ func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err 
 		return out, err
 	}
 	markRefused(out.Results, down.GetActed())
-	out.room = request.Of(c).Answer(c, down).GetRoomAdd()
+	out.room = request.Of(c).Reply(c, down).GetRoomAdd()
 	return out, nil
 }
 

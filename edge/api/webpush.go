@@ -24,5 +24,5 @@ func (a *API) webPush() {
 func (a *API) webPushKey(ctx context.Context, _ *struct{}) (webPushKeyReply, error) {
 	c := &wire.Command{Method: &wire.Command_WebpushKey{WebpushKey: &wire.WebpushKey{}}}
 	d, err := a.do(ctx, request.Caller{}, c)
-	return webPushKeyReply{request.Of(c).Answer(c, d).GetWebpushKey()}, err
+	return webPushKeyReply{request.Of(c).Reply(c, d).GetWebpushKey()}, err
 }

@@ -82,8 +82,8 @@ func (l *Command) Check(from Caller, c *wire.Command) *Fault {
 // Here reports that the edge answers by itself; else the caller's core is asked.
 func (l *Command) Here() bool { return len(l.asks) == 0 }
 
-// Asks is what the caller's core is asked for a request that was checked, in order.
-func (l *Command) Asks(from Caller, c *wire.Command) []*link.Up {
+// Messages returns the link messages for a valid request, in the order in which they must be sent.
+func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 	var list []*link.Up
 	for _, ask := range l.asks {
 		up := ask(from, c)
@@ -100,8 +100,8 @@ func (l *Command) Asks(from Caller, c *wire.Command) []*link.Up {
 	return list
 }
 
-// Answer is the reply to a request to whose last question a core has said yes.
-func (l *Command) Answer(c *wire.Command, d *link.Down) *wire.Reply {
+// Reply returns the reply to a request, given the successful response to its last message.
+func (l *Command) Reply(c *wire.Command, d *link.Down) *wire.Reply {
 	if l.answer == nil {
 		return l.Done(c)
 	}

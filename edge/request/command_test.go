@@ -13,7 +13,7 @@ func TestCore(t *testing.T) {
 	l.Spec = &wire.CommandSpec{Owner: wire.CommandSpec_USER}
 	l.exchange = exchange{[]ask{l.forward}, l.forwardedReply}
 	c := &wire.Command{Id: 7, Method: &wire.Command_Ping{Ping: &wire.Ping{}}}
-	asks := l.Asks(Caller{App: "acme", User: "ann", Session: "s", Conn: 3}, c)
+	asks := l.Messages(Caller{App: "acme", User: "ann", Session: "s", Conn: 3}, c)
 	if len(asks) != 1 {
 		t.Fatalf("%d questions", len(asks))
 	}
@@ -25,7 +25,7 @@ func TestCore(t *testing.T) {
 		said *wire.Reply
 		want string
 	}{{nil, ""}, {said, "said"}} {
-		r := l.Answer(&wire.Command{Id: 7}, &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Reply: c.said}}})
+		r := l.Reply(&wire.Command{Id: 7}, &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Reply: c.said}}})
 		if r.Id != 7 || r.GetError().GetName() != c.want || (r.GetPing() == nil) != (c.said != nil) {
 			t.Errorf("answered is %v", r)
 		}

@@ -7,9 +7,10 @@ import (
 	"muster/clients/wire"
 )
 
-// Consents is what the shards of users are asked before a client's command makes them members of a room, or a
-// command shows their receipts. So the room never waits, and all who come together are one entry of its log.
-func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
+// Prerequisites returns the queries that other shards must answer before a command goes to its owner: whether users
+// consent to becoming members, who is in a party, and who may see the caller's receipts. The edge node asks, so that
+// the room never waits, and users who are admitted together share one entry of its log.
+func Prerequisites(from Caller, c *wire.Command) (asks []*link.Up) {
 	if (c.GetRead().GetOffset() != 0 || c.GetAck() != nil) && from.User != "" {
 		ask := &link.Ask{App: from.App, What: &link.Ask_Viewers{Viewers: from.User}}
 		return []*link.Up{{Shard: link.ShardOf(from.App, link.KindUser, from.User), Body: &link.Up_Ask{Ask: ask}}}
@@ -45,8 +46,8 @@ func Consents(from Caller, c *wire.Command) (asks []*link.Up) {
 	return asks
 }
 
-// Consented adds one of the answers to the command.
-func Consented(act *link.Act, a *link.Answer) {
+// AddPrerequisite adds the answer to one of those queries to the command's message.
+func AddPrerequisite(act *link.Act, a *link.Answer) {
 	act.Unwilling = append(act.Unwilling, a.GetUnwilling()...)
 	act.Friends = append(act.Friends, a.GetFriends()...)
 	act.Party = append(act.Party, a.GetParty()...)

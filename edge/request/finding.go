@@ -1,13 +1,9 @@
 package request
 
 import (
-	"cmp"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/directory/query"
-	"muster/actors/link"
 	"muster/clients/wire"
 )
 
@@ -99,102 +95,3 @@ func (o Only) mayFind(m *wire.RoomJoin) bool {
 }
 
 func (o Only) hasKind(kind string) bool { return o.Has(kind + ":*") }
-
-// Ask puts a question to a shard and waits. What is not answered is MOVING.
-type Ask func(*link.Up) *link.Answer
-
-// Asking is the Ask of a function that may fail.
-func Asking(call func(*link.Up) (*link.Down, error)) Ask {
-	return func(up *link.Up) *link.Answer {
-		d, _ := call(up)
-		return cmp.Or(d.GetAnswer(), &link.Answer{Code: link.Code_MOVING, Message: "a shard did not respond"})
-	}
-}
-
-func (ask Ask) find(from Caller, shard uint32, what *link.Find) *link.Answer {
-	what.User = from.User
-	return ask(&link.Up{Shard: shard, Body: &link.Up_Ask{Ask: &link.Ask{
-		App: from.App, What: &link.Ask_Find{Find: what},
-	}}})
-}
-
-// Query is what a request for lobbies asks the directory. Equal ones have equal answers.
-func Query(m *wire.LobbyList) *wire.LobbyList {
-	m = proto.CloneOf(m)
-	m.Watch = ""
-	return m
-}
-
-// Lobbies asks for a page of the list.
-func (ask Ask) Lobbies(app string, m *wire.LobbyList) *link.Answer {
-	return ask.find(Caller{App: app}, link.ListShard(app, m.Kind), &link.Find{What: &link.Find_List{List: Query(m)}})
-}
-
-// LobbyPage returns the page in the answer to Lobbies, labelled with the name of a watch. Its lobbies are shared.
-func LobbyPage(a *link.Answer, watch string) *wire.LobbyPage {
-	p := a.GetFound().GetPage()
-	return &wire.LobbyPage{Lobbies: p.GetLobbies(), Total: p.GetTotal(), Next: p.GetNext(), Watch: watch}
-}
-
-// Locate finds the room of a join that seeks one. If the join has one, that has refused it: see GoesOn.
-func (ask Ask) Locate(from Caller, m *wire.RoomJoin) *link.Answer {
-	switch {
-	case m.Code != "":
-		return ask.byCode(from, m.Code)
-	case m.Friend != "":
-		friend := &link.Find{What: &link.Find_Friend{Friend: m.Friend}}
-		return ask.find(from, link.ShardOf(from.App, link.KindUser, m.Friend), friend)
-	}
-	id, _ := ClientID(m.ClientId)
-	quick := &link.Quick{Id: id[:], Refused: m.Room, Backend: from.Backend, Join: Joining(0, m, "").GetRoomJoin()}
-	return ask.find(from, link.ListShard(from.App, m.Quick.Kind), &link.Find{What: &link.Find_Quick{Quick: quick}})
-}
-
-func (ask Ask) byCode(from Caller, typed string) *link.Answer {
-	try := func(begins bool) *link.Answer {
-		count := &link.Find{What: &link.Find_Try{Try: begins}}
-		return ask.find(from, link.ShardOf(from.App, link.KindUser, from.User), count)
-	}
-	if a := try(true); a.Code != link.Code_OK {
-		return a
-	}
-	code, _ := wire.LobbyCode(typed)
-	a := ask.find(from, link.ShardOf(from.App, link.KindRoom, code), &link.Find{What: &link.Find_Code{Code: code}})
-	if a.Code != link.Code_NOT_FOUND {
-		try(false)
-	}
-	return a
-}
-
-// Joining is the command of a join for the room that was found.
-func Joining(id uint64, m *wire.RoomJoin, room string) *wire.Command {
-	m = proto.CloneOf(m)
-	m.Room = room
-	return &wire.Command{Id: id, Method: &wire.Command_RoomJoin{RoomJoin: m}}
-}
-
-// turnedAway are the refusals after which another lobby may do.
-var turnedAway = []wire.Code{
-	wire.CodeFull, wire.CodeLocked, wire.CodeBanned, wire.CodeWrongBuild, wire.CodeUnknownTarget, wire.CodeExpired,
-}
-
-// GoesOn reports that a refusal does not end a join: it is a quick-join, and tries another lobby.
-func GoesOn(m *wire.RoomJoin, refusal wire.Code) bool {
-	return m.GetQuick() != nil && slices.Contains(turnedAway, refusal)
-}
-
-// WantsOthers reports that a refusal is to name other lobbies.
-func WantsOthers(m *wire.RoomJoin, refusal wire.Code) bool {
-	return m.GetOthers() != nil && slices.Contains(turnedAway, refusal)
-}
-
-const others = 3
-
-// Others are a few lobbies in place of the one that has refused a join; none if the list cannot be had now.
-func (ask Ask) Others(app string, m *wire.RoomJoin) []*wire.ListedLobby {
-	list := proto.CloneOf(m.Others)
-	list.Limit = others + 1
-	all := slices.Clone(ask.Lobbies(app, list).GetFound().GetPage().GetLobbies())
-	all = slices.DeleteFunc(all, func(l *wire.ListedLobby) bool { return l.Room == m.Room })
-	return all[:min(len(all), others)]
-}

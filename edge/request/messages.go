@@ -2,8 +2,6 @@ package request
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"unicode/utf8"
 
 	"muster/actors/link"
@@ -46,8 +44,8 @@ func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
 	return cmp.Or(said(from, as).In("scheduled"), body(from, m.Body).In("scheduled.body"))
 }
 
-// Acked tells a room what a device has got of it. There is no answer.
-func Acked(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
+// RoomAck returns the message that tells a room how far a device has received it. The room does not respond.
+func RoomAck(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
 	ack := &wire.Command{Method: &wire.Command_Ack{Ack: &wire.Ack{Rooms: []*wire.RoomAck{at}}}}
 	return &link.Up{Shard: link.ShardOf(from.App, link.KindRoom, at.Room), Body: &link.Up_Act{Act: &link.Act{
 		App: from.App, User: from.User, Session: from.Session, Room: at.Room, Viewers: viewers,
@@ -55,14 +53,13 @@ func Acked(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
 	}}}
 }
 
-// Rewrite has a command write something else, if a client could have written that.
-func Rewrite(act *link.Act, text, preview string) error {
+// CheckRewrite validates the body and preview that the moderation hook puts in place of a client's.
+func CheckRewrite(text, preview string) *Fault {
 	if bad := body(Caller{AnyUser: func() bool { return true }}, text); bad != nil {
-		return errors.New(bad.In("body").Message)
+		return bad.In("body")
 	}
 	if utf8.RuneCountInString(preview) > wire.MaxPreview {
-		return fmt.Errorf("preview: must be at most %d characters", wire.MaxPreview)
+		return Bad("preview: must be at most %d characters", wire.MaxPreview)
 	}
-	act.Body, act.Preview = text, preview
 	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"muster/actors/link"
 	"muster/clients/wire"
 )
 
@@ -303,13 +302,4 @@ func patch(from Caller, change string, depth int) *Fault {
 		return bad
 	}
 	return Bad("must be nested at most %d levels deep", depth)
-}
-
-// Present is the JSON that goes with a refusal, such as what there is where somebody else was first; empty: none.
-func Present(d *link.Acted) string {
-	r := d.GetReply()
-	if d.GetCode() != link.Code_CONFLICT || r.GetRoomSet() == nil {
-		return d.GetData()
-	}
-	return string(r.GetRoomSet().AppendJSON(nil))
 }

@@ -1,6 +1,8 @@
 package request
 
 import (
+	"cmp"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -122,4 +124,21 @@ func (l *Command) checkAddress(from Caller, c *wire.Command) *Fault {
 		}
 	}
 	return nil
+}
+
+// Refusal returns the error in a core node's response, or nil if there is none. convert maps the response's code and
+// message to an error, and decides how long the caller should wait before a retry.
+func Refusal(d *link.Down, convert func(link.Code, string) *wire.Error) *wire.Error {
+	acted, answer := d.GetActed(), d.GetAnswer()
+	code := cmp.Or(acted.GetCode(), answer.GetCode())
+	if code == link.Code_OK {
+		return nil
+	}
+	err := convert(code, cmp.Or(acted.GetMessage(), answer.GetMessage()))
+	err.Data = acted.GetData()
+	err.RetryAfterMs = cmp.Or(acted.GetWaitMs(), answer.GetFound().GetWaitMs(), err.RetryAfterMs)
+	if current := acted.GetReply().GetRoomSet(); current != nil && code == link.Code_CONFLICT {
+		err.Data = string(current.AppendJSON(nil))
+	}
+	return err
 }

@@ -1,0 +1,126 @@
+package lobby
+
+import (
+	"maps"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+const (
+	// joinsAtOnce is how many joins of one room an edge node has in flight. Each costs the room a snapshot, so in a
+	// storm the members' commands wait behind only these few, and the edge node rejects most joins of a full lobby.
+	joinsAtOnce = 2
+	// fullFor is how long a lobby's FULL is reused for equal joins, in ms.
+	fullFor = 250
+)
+
+// Gate shields rooms from storms of joins by clients. It queues the joins of each room, and briefly remembers which
+// lobbies are full.
+//
+// Each hub has one for the rooms of its shards, and uses it only in its own turns. A room has a queue exactly while one
+// of its joins is in flight.
+type Gate struct {
+	Clock   func() int64 // in ms
+	MaxWait int64        // ms after which a queued join is sent regardless, since only the room may refuse it
+	Later   func(func()) // runs a function in a later turn of the hub
+
+	queues map[roomKey]*joinQueue
+	full   map[roomKey]fullLobby
+	swept  int64 // when expired entries were last removed from full
+}
+
+type roomKey struct{ app, room string }
+
+func keyOf(act *link.Act) roomKey { return roomKey{act.GetApp(), act.GetRoom()} }
+
+type joinQueue struct {
+	inFlight int
+	waiting  []queuedJoin
+}
+
+type queuedJoin struct {
+	send  func(answered func())
+	since int64
+}
+
+// Queue calls send when it is a join's turn. send must call answered once, when the join gets a response or times out.
+func (g *Gate) Queue(join *link.Act, send func(answered func())) {
+	key := keyOf(join)
+	if g.queues == nil {
+		g.queues = map[roomKey]*joinQueue{}
+	}
+	if g.queues[key] == nil {
+		g.queues[key] = &joinQueue{}
+	}
+	q := g.queues[key]
+	q.waiting = append(q.waiting, queuedJoin{send, g.Clock()})
+	g.sendDue(key, q)
+}
+
+// sendDue sends the joins whose turn has come, and those that have waited for MaxWait.
+func (g *Gate) sendDue(key roomKey, q *joinQueue) {
+	release := func() {
+		q.inFlight--
+		if g.sendDue(key, q); q.inFlight == 0 {
+			delete(g.queues, key)
+		}
+	}
+	for len(q.waiting) > 0 && (q.inFlight < joinsAtOnce || g.Clock()-q.waiting[0].since >= g.MaxWait) {
+		next := q.waiting[0]
+		q.waiting[0], q.waiting = queuedJoin{}, q.waiting[1:]
+		q.inFlight++
+		next.send(func() { g.Later(release) }) // later, so that joins answered by Cached also take turns
+	}
+}
+
+// fullLobby is a refusal that applies to all equal joins until it expires.
+type fullLobby struct {
+	until    int64
+	wish     *wire.RoomJoin
+	response *link.Down
+}
+
+// wishOf returns a join without the fields that differ between users who want the same seat.
+func wishOf(m *wire.RoomJoin) *wire.RoomJoin {
+	m = proto.CloneOf(m)
+	m.ClientId, m.Data = "", nil
+	return m
+}
+
+// Observe must see the response to every command for the hub's shards, from clients and from the backend.
+func (g *Gate) Observe(act *link.Act, response *link.Down) {
+	key, c, acted := keyOf(act), act.GetCommand(), response.GetActed()
+	switch {
+	case len(acted.GetInside()) > 0 && c.GetRoomJoin() != nil && act.Session != "" && g.full[key].response != response:
+		now := g.Clock()
+		if now-g.swept > fullFor {
+			maps.DeleteFunc(g.full, func(_ roomKey, l fullLobby) bool { return l.until <= now })
+			g.swept = now
+		}
+		if g.full == nil {
+			g.full = map[roomKey]fullLobby{}
+		}
+		g.full[key] = fullLobby{now + fullFor, wishOf(c.GetRoomJoin()), response}
+	case acted.GetCode() == link.Code_OK && c.GetSend() == nil && c.GetCast() == nil && c.GetRoomGet() == nil:
+		delete(g.full, key) // the command may have taken or freed a seat
+	}
+}
+
+// Cached returns the FULL that a lobby has just given to an equal join, or nil if the command must be sent. A quick
+// join is always sent, because the lobby has to record that it turned the join away.
+func (g *Gate) Cached(act *link.Act) *link.Down {
+	join := act.GetCommand().GetRoomJoin()
+	if join == nil || join.Quick != nil {
+		return nil
+	}
+	l := g.full[keyOf(act)]
+	if l.until <= g.Clock() || !proto.Equal(l.wish, wishOf(join)) ||
+		slices.Contains(l.response.GetActed().GetInside(), link.Mark(act.User)) {
+		return nil
+	}
+	return l.response
+}

@@ -1,0 +1,173 @@
+package lobby
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/request"
+	"muster/edge/request/runner"
+)
+
+// Session is the client session that enters a lobby once its user has a seat there.
+type Session interface {
+	// Ended reports whether the session has ended.
+	Ended() bool
+	// Enter makes the session an occupant of a room, unless it is one, and passes the outcome to then. It does not
+	// call then if the session has ended.
+	Enter(room string, then func(*wire.Error))
+	// Push sends a push to the client.
+	Push(*wire.Push)
+}
+
+// Join runs a room.join, or a room.create, which seats its caller if it creates a lobby. For a room that is no lobby it
+// ends after the stage seat.
+//
+// A session enters the lobby before the snapshot in its reply is taken, and the reply is delivered in order with the
+// lobby's pushes. So the client misses no change after the snapshot. Only one stage is active at a time.
+type Join struct {
+	Run       *runner.Run
+	From      request.Caller
+	Only      request.Only // the rooms that the caller's token is restricted to
+	Directory Directory
+	Session   Session // nil if the caller has none
+
+	command  *wire.Command // names the room once that has been found
+	room     string        // where the user has been seated
+	reply    *wire.Reply
+	err      *wire.Error
+	moves    int  // how often enter found the lobby's shard moving
+	entered  bool // the session is an occupant
+	expelled bool // the user has already lost the seat again
+}
+
+// Handles reports whether a command must be run as a Join.
+func Handles(c *wire.Command) bool { return c.GetRoomJoin() != nil || c.GetRoomCreate() != nil }
+
+type stage int
+
+const (
+	find    stage = iota // look up the lobby of a code, a friend or a quick join
+	consent              // ask the shards of the users concerned, and of their party
+	seat                 // have the room admit the user
+	enter                // make the session an occupant, so that it receives the lobby's changes
+	get                  // take the snapshot for the reply
+	suggest              // after a refusal, list other lobbies
+	finish               // reply
+)
+
+// Start runs the join to its end.
+func (j *Join) Start() {
+	j.command = j.Run.Command
+	j.Run.Transport.Hold() // or a message to the room could overtake the join
+	if j.command.GetRoomJoin().Seeks() {
+		j.advance(find)
+	} else {
+		j.advance(consent)
+	}
+}
+
+// advance runs a stage. When its outcome arrives, the stage's after method picks the next one.
+func (j *Join) advance(next stage) {
+	run, transport, join := j.Run, j.Run.Transport, j.command.GetRoomJoin()
+	switch next {
+	case find:
+		var found *link.Down
+		transport.Offload(func() { found = j.Directory.locate(j.From, join) }, func() {
+			if j.Session == nil || !j.Session.Ended() {
+				j.advance(j.afterFind(found))
+			}
+		})
+	case consent:
+		run.Route(j.From, j.command)
+		run.Consult(request.Prerequisites(j.From, j.command), func() { j.advance(seat) })
+	case seat:
+		run.Submit(func(reply *wire.Reply, err *wire.Error) { j.advance(j.afterSeat(reply, err)) })
+	case enter:
+		j.Session.Enter(j.room, func(err *wire.Error) { j.advance(j.afterEnter(err)) })
+	case get:
+		method := &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: j.room}}
+		run.Route(j.From, &wire.Command{Id: j.command.Id, Method: method})
+		run.Submit(func(reply *wire.Reply, err *wire.Error) { j.advance(j.afterGet(reply, err)) })
+	case suggest:
+		transport.Offload(func() { j.err.Lobbies = j.Directory.others(j.From.App, join) }, func() { j.advance(finish) })
+	case finish:
+		if transport.Finish(j.reply, j.err); j.expelled {
+			j.Session.Push(&wire.Push{Expelled: []string{j.room}})
+		}
+	}
+}
+
+func (j *Join) afterFind(found *link.Down) stage {
+	room := found.GetAnswer().GetFound().GetRoom()
+	if j.err = j.Run.Transport.Refusal(found); j.err != nil {
+		return finish
+	}
+	if !j.Only.Has(room) {
+		j.err = wire.CodePermissionDenied.Error("room.join: the token is restricted to other rooms", 0)
+		return finish
+	}
+	j.command = proto.CloneOf(j.command) // it may have been sent to another lobby
+	j.command.GetRoomJoin().Room = room
+	return consent
+}
+
+// turnedAway has the refusals after which another lobby may still accept the user.
+var turnedAway = []wire.Code{
+	wire.CodeFull, wire.CodeLocked, wire.CodeBanned, wire.CodeWrongBuild, wire.CodeUnknownTarget, wire.CodeExpired,
+}
+
+func (j *Join) afterSeat(reply *wire.Reply, err *wire.Error) stage {
+	j.reply, j.err = reply, err
+	join, state := j.command.GetRoomJoin(), cmp.Or(reply.GetRoomJoin(), reply.GetRoomCreate())
+	switch elsewhere := slices.Contains(turnedAway, wire.Code(err.GetCode())); {
+	case elsewhere && join.GetQuick() != nil:
+		return find // the directory bounds the number of tries
+	case elsewhere && join.GetOthers() != nil:
+		return suggest
+	case state.GetLobby() != nil && state.Role != "" && j.Session != nil:
+		j.room = state.Room
+		return enter
+	}
+	return finish
+}
+
+// afterEnter tolerates one move of the lobby's shard. The stage get then waits for the new leader, and the session
+// enters again.
+func (j *Join) afterEnter(err *wire.Error) stage {
+	if j.entered = err == nil; j.entered {
+		return get
+	}
+	if j.moves++; wire.Code(err.Code) == wire.CodeMoving && j.moves == 1 {
+		return get
+	}
+	return j.failSeated(err)
+}
+
+func (j *Join) afterGet(snapshot *wire.Reply, err *wire.Error) stage {
+	switch {
+	case err != nil:
+		return j.failSeated(err)
+	case !j.entered:
+		return enter
+	case j.reply.GetRoomJoin() != nil:
+		j.reply.Body = &wire.Reply_RoomJoin{RoomJoin: snapshot.GetRoomGet()}
+	default:
+		j.reply.Body = &wire.Reply_RoomCreate{RoomCreate: snapshot.GetRoomGet()}
+	}
+	return finish
+}
+
+// failSeated handles an error after the user got a seat. If they have lost it since, the join itself still succeeded.
+func (j *Join) failSeated(err *wire.Error) stage {
+	switch wire.Code(err.Code) {
+	case wire.CodeUnknownTarget, wire.CodeExpired, wire.CodeNotMember:
+		j.expelled = true
+	default:
+		j.err = err
+	}
+	return finish
+}

@@ -1,0 +1,10 @@
+// Package runner takes a validated command to the core node that owns it, and turns the response into a reply. Sockets
+// and the HTTP API share it: each implements [Transport], which is how a [Run] reaches shards.
+//
+// Package request validates commands and builds their link messages. This package decides what is sent when. Package
+// lobby builds a join from the same steps.
+//
+//	run.go          the steps of a command: route, consult other shards, submit
+//	moderation.go   the moderation hook, which runs before a message is submitted
+//	fanout.go       commands that address several rooms
+package runner

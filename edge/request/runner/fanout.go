@@ -1,0 +1,46 @@
+package runner
+
+import (
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/request"
+)
+
+// AckRooms runs an ack with rooms: it tells each room how far a device has received it. send must pass a message to its
+// shard without expecting a response. A lost ack needs no retry, because the room's next leader reports its position.
+func (r *Run) AckRooms(from request.Caller, send func(*link.Up)) {
+	c := r.Command
+	r.Transport.Gather(request.Prerequisites(from, c), func(responses []*link.Down) {
+		if err := r.Transport.Refusal(responses[0]); err != nil {
+			r.Transport.Finish(nil, err)
+			return
+		}
+		for _, at := range c.GetAck().Rooms {
+			send(request.RoomAck(from, at, responses[0].GetAnswer().Viewers))
+		}
+		r.Transport.Finish(request.Of(c).Done(c), nil)
+	})
+}
+
+// ReadHistories runs the command histories: it reads one page from each room. A room's error goes into its page.
+func (r *Run) ReadHistories(from request.Caller) {
+	m := r.Command.GetHistories()
+	queries := make([]*link.Up, len(m.Rooms))
+	for i, at := range m.Rooms {
+		page := &wire.History{Room: at.Room, After: &at.After, Limit: m.Limit}
+		c := &wire.Command{Method: &wire.Command_History{History: page}}
+		queries[i] = request.Of(c).Messages(from, c)[0]
+		queries[i].GetAct().Pages = uint32(len(queries))
+	}
+	r.Transport.Gather(queries, func(responses []*link.Down) {
+		all := &wire.HistoriesReply{}
+		for i, d := range responses {
+			page := d.GetActed().GetReply().GetHistory()
+			if err := r.Transport.Refusal(d); err != nil {
+				page = &wire.HistoryReply{Room: m.Rooms[i].Room, Error: err}
+			}
+			all.Pages = append(all.Pages, page)
+		}
+		r.Transport.Finish(&wire.Reply{Id: r.Command.Id, Body: &wire.Reply_Histories{Histories: all}}, nil)
+	})
+}

@@ -1,0 +1,95 @@
+package runner
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"log/slog"
+	"time"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/hooks"
+	"muster/edge/request"
+)
+
+// Moderation is the hook that approves, rewrites or rejects a client's message before it is stored. The edge node calls
+// it, so that no room waits for the backend.
+type Moderation struct {
+	// Kinds has the kinds of room that are moderated, or "*" for all. The value says whether a message is stored when
+	// the hook fails.
+	Kinds map[string]bool
+	Ask   func(question []byte) (hooks.Verdict, error) // nil: there is no hook
+	Log   *slog.Logger
+}
+
+// intercept takes over a run whose command must be moderated, and reports whether it did.
+func (m *Moderation) intercept(r *Run) bool {
+	if m == nil || m.Ask == nil {
+		return false
+	}
+	written, act := wire.WrittenBy(r.Command), r.Messages[0].GetAct()
+	if written == nil {
+		return false
+	}
+	if written.User != "" {
+		written.Room = wire.DirectRoom(act.User, written.User)
+	}
+	failOpen, moderated := m.Kinds[wire.KindOf(written.Room)]
+	if !moderated {
+		failOpen, moderated = m.Kinds["*"]
+	}
+	switch {
+	case !moderated:
+	case r.Command.GetSend().GetOpen():
+		r.Transport.Finish(nil, wire.CodePermissionDenied.Error("send.open: a moderated message cannot be streamed", 0))
+	default:
+		var err *wire.Error
+		r.Transport.Hold() // or the sender's next message could overtake this one
+		r.Transport.Offload(func() { err = m.moderate(act, written, failOpen) }, func() {
+			if err != nil {
+				r.Transport.Finish(nil, err)
+			} else {
+				r.Submit(nil)
+			}
+		})
+	}
+	return moderated
+}
+
+// moderate calls the hook. It returns an error if the message must not be stored.
+func (m *Moderation) moderate(act *link.Act, w *wire.Written, failOpen bool) *wire.Error {
+	question, _ := json.Marshal(map[string]any{
+		"app": act.App, "user": act.User, "room": w.Room, "to": w.User, "command": act.GetCommand().Name(),
+		"client_id": w.ClientID, "body": json.RawMessage(*w.Body), "preview": *w.Preview,
+	})
+	v, err := m.Ask(question)
+	switch {
+	case err == nil && *v.Allow:
+		return m.rewrite(act, w, v)
+	case err == nil:
+		return wire.CodePermissionDenied.Error(cmp.Or(v.Reason, "rejected by the moderation hook"), 0)
+	}
+	m.Log.Warn("check-hook: a message could not be checked", "room", w.Room, "stored", failOpen, "error", err)
+	if failOpen {
+		return nil
+	}
+	return wire.CodeNotReady.Error("the message could not be checked", time.Second)
+}
+
+// rewrite applies the hook's replacement for the body or the preview. An invalid replacement fails the command for
+// good: a retry would get the same verdict, and the hook does not want the original stored.
+func (m *Moderation) rewrite(act *link.Act, w *wire.Written, v hooks.Verdict) *wire.Error {
+	text := *w.Body
+	if body := new(bytes.Buffer); json.Compact(body, v.Body) == nil && body.String() != "null" {
+		text = body.String()
+	} else if v.Preview == "" {
+		return nil
+	}
+	if bad := request.CheckRewrite(text, v.Preview); bad != nil {
+		m.Log.Warn("check-hook: the modified message is invalid", "room", w.Room, "error", bad.Message)
+		return wire.CodeBadRequest.Error("invalid change by the moderation hook: "+bad.Message, 0)
+	}
+	act.Body, act.Preview = text, v.Preview
+	return nil
+}

@@ -1,0 +1,108 @@
+package runner
+
+import (
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/request"
+)
+
+// Transport connects one command to the shards and to its caller.
+//
+// A method that takes a continuation calls it at most once. The HTTP API blocks and calls it before returning. A socket
+// returns at once and calls it later, in a turn of a hub. So the caller of Gather, Offload or Send must not touch the
+// Run again, except in the continuation.
+type Transport interface {
+	// Hold makes the caller's later commands wait until this one has been sent or has finished.
+	Hold()
+	// Gather sends queries and passes their responses to then, in the same order. A missing response is nil.
+	Gather(queries []*link.Up, then func(responses []*link.Down))
+	// Offload runs work, which may block, and then calls then.
+	Offload(work, then func())
+	// Send sends the run's Messages in order, and passes each response to its Receive method. The transport resends
+	// a message after a failover if that is safe.
+	Send()
+	// Refusal returns the error that a response means to the caller, or nil if it reports success.
+	Refusal(response *link.Down) *wire.Error
+	// Finish delivers the error to the caller or, if that is nil, the reply.
+	Finish(reply *wire.Reply, err *wire.Error)
+}
+
+// Run is one command on its way to its owner. A transport embeds it, so that the two share one allocation.
+//
+// Only one step of a Run is active at a time, so it needs no lock. Messages may be modified only before Submit.
+type Run struct {
+	Transport Transport
+	Command   *wire.Command
+	Messages  []*link.Up // for the command's owner; all go to the same shard
+
+	entry   *request.Command
+	pending int                            // responses still to come; 0 after a refusal
+	then    func(*wire.Reply, *wire.Error) // see Submit
+}
+
+// Start runs the command to its end. hook is nil if the caller's messages are not moderated.
+func (r *Run) Start(from request.Caller, hook *Moderation) {
+	r.Route(from, r.Command)
+	if queries := request.Prerequisites(from, r.Command); queries != nil {
+		r.Transport.Hold() // or a message could overtake the command that admits its sender
+		r.Consult(queries, func() { r.Submit(nil) })
+	} else if !hook.intercept(r) {
+		r.Submit(nil)
+	}
+}
+
+// Route makes c the run's command and builds its Messages.
+func (r *Run) Route(from request.Caller, c *wire.Command) {
+	r.Command, r.entry = c, request.Of(c)
+	r.Messages = r.entry.Messages(from, c)
+}
+
+// Consult sends the queries of [request.Prerequisites], adds their answers to the command's message, and calls then.
+// If a query fails, it finishes the run instead.
+func (r *Run) Consult(queries []*link.Up, then func()) {
+	if len(queries) == 0 {
+		then()
+		return
+	}
+	r.Transport.Gather(queries, func(responses []*link.Down) {
+		for _, d := range responses {
+			if err := r.Transport.Refusal(d); err != nil {
+				r.Transport.Finish(nil, err)
+				return
+			}
+			request.AddPrerequisite(r.Messages[0].GetAct(), d.GetAnswer())
+		}
+		then()
+	})
+}
+
+// Submit sends Messages to the owner and passes the outcome to then. If then is nil, the outcome finishes the run.
+func (r *Run) Submit(then func(*wire.Reply, *wire.Error)) {
+	r.pending, r.then = len(r.Messages), then
+	r.Transport.Send()
+}
+
+// Receive takes the response to one of Messages, or nil if none came. The first refusal or the last response decides
+// the outcome. It reports whether this message and all before it have succeeded.
+func (r *Run) Receive(response *link.Down) bool {
+	if r.pending == 0 {
+		return false
+	}
+	if err := r.Transport.Refusal(response); err != nil {
+		r.pending = 0
+		r.conclude(nil, err)
+		return false
+	}
+	if r.pending--; r.pending == 0 {
+		r.conclude(r.entry.Reply(r.Command, response), nil)
+	}
+	return true
+}
+
+func (r *Run) conclude(reply *wire.Reply, err *wire.Error) {
+	if r.then != nil {
+		r.then(reply, err)
+	} else {
+		r.Transport.Finish(reply, err)
+	}
+}
