@@ -7,25 +7,25 @@ import (
 	"muster/clients/wire"
 )
 
-// Caller is who makes a request: a user's client, or an application for one of its users.
+// Caller is who makes a request: a client, or the backend, acting as itself or as one of its users.
 type Caller struct {
 	App, User string
-	Device    string // that the request is about
-	Session   string // of the client, with its conn; "": an application asks
+	Device    string // the device that the request concerns
+	Session   string // empty for the backend
 	Conn      uint64
-	Invisible bool // the user is, or may be
-	Watches   int  // the most that a session may watch
-	Backend   bool // an application asks: what it sets belongs to the user, and its lists may be longer
+	Invisible bool // the user is invisible, or may be
+	Watches   int  // how many users a session may watch
+	Backend   bool // what the backend sets belongs to the user and not to a session, and its lists may be longer
 
-	Sessionless bool // a client asks by HTTP: rooms take it for any other, and what it sets belongs to the user
+	// Sessionless marks a client that sends one command over HTTP. Rooms treat it like any client, but what it sets
+	// belongs to the user.
+	Sessionless bool
 
-	Attributes string // JSON, as the token says them
+	Attributes   string // JSON, from the token
+	Linearizable bool   // a read must see every acknowledged write; it fails if the core node cannot confirm that
 
-	Linearizable bool // a read misses nothing that was acknowledged before; the core may not be able to say
-
-	AnyUser func() bool // all nodes know all that this one knows: see User and Document
-
-	Subscription func(token string) error // what is wrong with that of a browser; nil: there is no Web Push
+	AnyUser      func() bool              // reports whether all nodes are upgraded; see User and Document
+	Subscription func(token string) error // validates a browser's push subscription; nil if Web Push is off
 }
 
 // Command validates and routes the requests of one method. [Table] has one for each method that the schema declares.
@@ -33,18 +33,20 @@ type Command struct {
 	Name string // as in the protocol and in the caps of tokens
 	Spec *wire.CommandSpec
 
-	message func(*wire.Command) any // returns the method's own message, such as a *wire.Send
-	check   func(Caller, *wire.Command) *Fault
-	done    *wire.Reply // the empty reply
+	message func(*wire.Command) any            // returns the method's own message, such as a *wire.Send
+	check   func(Caller, *wire.Command) *Fault // nil: there are no rules beyond the address
+	done    *wire.Reply                        // the empty reply
 	exchange
 }
 
-// declare returns the table entry for a method of the schema.
+// declare returns the table entry for a method of the schema. check may be nil.
 func declare[M any](name string, of func(*wire.Command) M, check func(Caller, M) *Fault) *Command {
 	l := &Command{
 		Name: name, Spec: wire.SpecOf(name), done: wire.EmptyReply(name),
 		message: func(c *wire.Command) any { return of(c) },
-		check:   func(from Caller, c *wire.Command) *Fault { return check(from, of(c)) },
+	}
+	if check != nil {
+		l.check = func(from Caller, c *wire.Command) *Fault { return check(from, of(c)) }
 	}
 	if translated, ok := translations[name]; ok {
 		l.exchange = translated
@@ -76,10 +78,15 @@ func (l *Command) Check(from Caller, c *wire.Command) *Fault {
 		}
 		return Denied(l.Name + ": only the backend can send this command")
 	}
-	return l.check(from, c)
+	if l.check != nil {
+		if bad := l.check(from, c); bad != nil {
+			return bad
+		}
+	}
+	return l.checkRoom(from, c)
 }
 
-// Here reports that the edge answers by itself; else the caller's core is asked.
+// Here reports whether the edge node handles the command itself, instead of forwarding it.
 func (l *Command) Here() bool { return len(l.asks) == 0 }
 
 // Messages returns the link messages for a valid request, in the order in which they must be sent.
@@ -110,11 +117,11 @@ func (l *Command) Reply(c *wire.Command, d *link.Down) *wire.Reply {
 	return r
 }
 
-// Done is the reply that says no more than that a request is done.
+// Done returns the empty reply to a request.
 func (l *Command) Done(c *wire.Command) *wire.Reply { return &wire.Reply{Id: c.Id, Body: l.done.Body} }
 
-// Input is when a person gave the input that a request stands for, in Unix ms, or Now; 0: it is none. Most commands are
-// also sent by programs, such as when they connect.
+// Input returns the time of the user input that caused a request, in Unix ms, or [Now]. It returns 0 for the many
+// commands that programs also send by themselves, for example when they connect.
 func (l *Command) Input(c *wire.Command) int64 {
 	switch c.Method.(type) {
 	case *wire.Command_Status:
@@ -127,5 +134,5 @@ func (l *Command) Input(c *wire.Command) int64 {
 	return 0
 }
 
-// Now is later than all times.
+// Now stands for the present in the result of Input. It is later than any time.
 const Now = math.MaxInt64

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"fmt"
 	"testing"
 
 	"muster/actors/link"
@@ -9,7 +10,7 @@ import (
 
 // TestCore: a command goes to the core in the words of the protocol, and its answer comes back in them.
 func TestCore(t *testing.T) {
-	l := declare("ping", (*wire.Command).GetPing, checkPing)
+	l := declare("ping", (*wire.Command).GetPing, nil)
 	l.Spec = &wire.CommandSpec{Owner: wire.CommandSpec_USER}
 	l.exchange = exchange{[]ask{l.forward}, l.forwardedReply}
 	c := &wire.Command{Id: 7, Method: &wire.Command_Ping{Ping: &wire.Ping{}}}
@@ -28,6 +29,25 @@ func TestCore(t *testing.T) {
 		r := l.Reply(&wire.Command{Id: 7}, &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Reply: c.said}}})
 		if r.Id != 7 || r.GetError().GetName() != c.want || (r.GetPing() == nil) != (c.said != nil) {
 			t.Errorf("answered is %v", r)
+		}
+	}
+}
+
+// Every room command validates its room, whether or not it has a validator of its own.
+func TestRoomIsAlwaysValidated(t *testing.T) {
+	from := Caller{App: "app", User: "ann", AnyUser: func() bool { return true }}
+	for _, entry := range Table {
+		if entry.Spec.Owner != wire.CommandSpec_ROOM {
+			continue
+		}
+		for room, valid := range map[string]bool{"team:a": true, "": false, "no kind": false} {
+			c := &wire.Command{}
+			if err := wire.Decode(fmt.Appendf(nil, `{%q:{"room":%q}}`, entry.Name, room), c); err != nil {
+				t.Fatal(err)
+			}
+			if bad := entry.Check(from, c); !valid && bad == nil || valid && entry.check == nil && bad != nil {
+				t.Errorf("%s with the room %q: %v", entry.Name, room, bad)
+			}
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"muster/clients/wire"
 )
 
-// ListOf asks for a user's list of conversations: which there are, and how the user keeps them. How they stand the
-// rooms know.
+// ListOf returns the query for a user's conversation list. The list has each room's ID and the user's settings for it.
+// The rest of a conversation's state comes from its room.
 func ListOf(app, user string) *link.Up {
 	list := &wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{}}}
 	return &link.Up{Shard: link.ShardOf(app, link.KindUser, user), Body: &link.Up_Act{Act: &link.Act{
@@ -19,17 +19,17 @@ func ListOf(app, user string) *link.Up {
 	}}}
 }
 
-// Listed is the answer to ListOf.
+// Listed returns the conversations in the response to ListOf. They must not be modified, but the slice may be.
 func Listed(d *link.Down) []*wire.Conversation {
 	return slices.Clone(d.GetActed().GetReply().GetConversations().GetConversations())
 }
 
-// Followed is how rooms stand, as their core has answered.
+// Followed returns the state of rooms, as their shard has reported it. The same rule applies as for Listed.
 func Followed(f *link.Following) []*wire.Conversation {
 	return slices.Clone(f.GetPush().GetConversations())
 }
 
-// Stand adds that to a user's conversations. Those that the user does not belong to any more go.
+// Stand merges the state of rooms into a user's conversations, and removes those that the user has left.
 func Stand(all map[string]*wire.Conversation, followed []*wire.Conversation) {
 	for _, c := range followed {
 		if c.Gone {
@@ -42,7 +42,7 @@ func Stand(all map[string]*wire.Conversation, followed []*wire.Conversation) {
 	}
 }
 
-// Page is a part of a user's conversations, the latest first.
+// Page returns one page of a user's conversations, most recently active first.
 func Page(m *wire.Conversations, all map[string]*wire.Conversation) *wire.ConversationsReply {
 	r := &wire.ConversationsReply{}
 	for _, c := range all {

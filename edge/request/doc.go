@@ -1,18 +1,19 @@
-// Package request says what clients and applications may ask for, the same for sockets and the HTTP API.
+// Package request validates the commands of clients and backends, and builds their link messages. Sockets and the HTTP
+// API share it. It does no I/O: package runner sends the messages.
 //
-// The client's own message is the request: an HTTP handler fills one in from its body. [Table] is generated from the
-// commands that muster.proto declares. It validates each message Foo with the function checkFoo, and routes it to its
-// declared owner. The package is pure: a socket sends the resulting link messages in the turn of its hub, and an HTTP
-// call sends them and waits.
+// The client protocol's own message is the request; an HTTP handler fills one in. [Table] is generated from the
+// commands that muster.proto declares, and routes each to its declared owner. It validates a command's address, and
+// applies the function checkFoo to a message Foo if this package has one.
 //
-//	table.go, command.go, route.go, fault.go     the generated table; its entries; routing to owners; errors
-//	session.go, claims.go, audience.go           checks of presence, …
-//	contacts.go, consent.go                      … of relations, …
-//	publish.go, outbox.go, webpush.go            … of what is for those who are away, …
-//	rooms.go, messages.go, conversations.go      … and of rooms that last
-//	finding.go                                   lists of lobbies; joins by code, friend or quick
-//	life.go                                      their times, owners, ready checks and servers
-//	sessionless.go                               what a client may ask without a session
-//	channels.go                                  what Pusher's protocol asks beside a session
-//	confined.go, defaults.go                     tokens for some rooms; settings by kind of room
+//	table.go, command.go, route.go, fault.go   the generated table; its entries; routing to owners; errors
+//	prerequisites.go                           what other shards must answer before a command is sent
+//	session.go, claims.go, audience.go         presence
+//	contacts.go                                contacts and blocks
+//	publish.go, outbox.go, webpush.go          the outbox and push notifications
+//	rooms.go, messages.go, conversations.go    persistent rooms
+//	seats.go, lifecycle.go                     a lobby's seats; its timers, owner, ready check and game server
+//	finding.go, match.go                       lobby lists and ways to join; parties and matchmaking
+//	sessionless.go, restricted.go              clients without a session; tokens that are restricted to some rooms
+//	channels.go                                the channels of the Pusher protocol
+//	defaults.go                                the setting room-defaults
 package request

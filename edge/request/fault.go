@@ -8,19 +8,19 @@ import (
 	"muster/clients/wire"
 )
 
-// Fault is why a request is refused before a core hears of it.
+// Fault is the reason why the edge node rejects a request without sending it to a core node.
 type Fault struct {
 	Code    wire.Code
-	Message string // names the field that is wrong, after the command
+	Message string // starts with the command's name and the invalid field
 	Retry   time.Duration
 }
 
-// Bad is the fault of a field that is missing or not valid.
+// Bad returns the fault for a missing or invalid field.
 func Bad(format string, args ...any) *Fault {
 	return &Fault{Code: wire.CodeBadRequest, Message: fmt.Sprintf(format, args...)}
 }
 
-// In is the fault with the name of the field that has it; nil stays nil.
+// In prefixes the fault's message with the name of a field. It returns nil for a nil fault.
 func (f *Fault) In(field string) *Fault {
 	if f != nil {
 		f.Message = field + ": " + f.Message
@@ -28,29 +28,29 @@ func (f *Fault) In(field string) *Fault {
 	return f
 }
 
-// Over is the fault of a request that asks for too much at once.
+// Over returns the fault for a request that exceeds a limit.
 func Over(format string, args ...any) *Fault {
 	return &Fault{Code: wire.CodeLimitExceeded, Message: fmt.Sprintf(format, args...)}
 }
 
-// Denied is the fault of a request that the caller may not make.
+// Denied returns the fault for a request that the caller may not make.
 func Denied(why string) *Fault { return &Fault{Code: wire.CodePermissionDenied, Message: why} }
 
-// Upgrading is when to ask again for what not all nodes know yet.
+// Upgrading is how long a caller should wait before it retries a request that needs an upgraded cluster.
 const Upgrading = 5 * time.Second
 
-// NotUpgraded is the fault of what has to do with rooms that last while some node does not know them.
+// NotUpgraded returns the fault for a feature that some node of the cluster does not support yet.
 func NotUpgraded(what string) *Fault {
 	return &Fault{wire.CodeNotReady, what + ": not available until all nodes are upgraded", Upgrading}
 }
 
-// User says why an id can name no user, or not yet; nil: it can. Nodes of the build before take only those of
-// wire.ValidID, so others wait until all know them, which any reports.
-func User(id string, any func() bool) *Fault {
+// User validates a user ID. The first release accepts only IDs that satisfy wire.ValidID, so other IDs are rejected
+// until upgraded reports that all nodes support them.
+func User(id string, upgraded func() bool) *Fault {
 	switch {
 	case !wire.ValidUser(id):
 		return Bad(wire.WantUser)
-	case !wire.ValidID(id) && !any():
+	case !wire.ValidID(id) && !upgraded():
 		return &Fault{
 			wire.CodeNotReady, fmt.Sprintf("user IDs such as %q require all nodes to be upgraded", id), Upgrading,
 		}
@@ -58,21 +58,21 @@ func User(id string, any func() bool) *Fault {
 	return nil
 }
 
-// ShallowDepth is how deep the application's JSON may nest for clients and nodes of the first release.
+// ShallowDepth is how deeply the backend's JSON may nest for clients and nodes of the first release.
 const ShallowDepth = 16
 
-// Document says why the application's JSON, which is sound, cannot be taken yet; nil: it can. Nodes of the build before
-// hand it to clients that drop a message which is nested deeper than they read. any reports that there are none.
-func Document(text string, any func() bool) *Fault {
-	few := strings.Count(text, "[")+strings.Count(text, "{") <= ShallowDepth // which is quick to see
-	if few || wire.Nested([]byte(text)) <= ShallowDepth || any() {
+// Document rejects valid JSON that nests too deeply for a cluster that is not fully upgraded. Nodes of the first
+// release would pass it to clients that drop such messages.
+func Document(text string, upgraded func() bool) *Fault {
+	few := strings.Count(text, "[")+strings.Count(text, "{") <= ShallowDepth // a fast path
+	if few || wire.Nested([]byte(text)) <= ShallowDepth || upgraded() {
 		return nil
 	}
 	why := fmt.Sprintf("cannot be nested more than %d levels deep until all nodes are upgraded", ShallowDepth)
 	return &Fault{wire.CodeNotReady, why, Upgrading}
 }
 
-// other says why a caller cannot name a user as another one.
+// other validates the ID of a user who must not be the caller.
 func (from Caller) other(user string) *Fault {
 	if user == from.User {
 		return Bad("must be another user, not the caller")

@@ -7,9 +7,6 @@ import (
 	"muster/clients/wire"
 )
 
-// Finding a lobby. A join that names none takes several questions, one after another, which whoever calls these
-// functions waits for.
-
 func checkLobbyList(from Caller, m *wire.LobbyList) *Fault {
 	switch {
 	case !from.AnyUser():
@@ -23,30 +20,30 @@ func checkLobbyList(from Caller, m *wire.LobbyList) *Fault {
 	case m.Watch != "" && m.After != "":
 		return Bad("lobby.list.after: only the first page can be watched")
 	}
-	return sound("lobby.list", m)
+	return checkListQuery("lobby.list", m)
 }
 
-func sound(field string, m *wire.LobbyList) *Fault {
+func checkListQuery(field string, m *wire.LobbyList) *Fault {
 	if _, err := query.Parse(m); err != nil {
 		return Bad("%s.%v", field, err)
 	}
 	return nil
 }
 
-// checkWay says what is wrong with how a join names its room.
-func checkWay(from Caller, m *wire.RoomJoin) *Fault {
+// checkJoinTarget validates how a join identifies its room: by ID, code, friend or quick join.
+func checkJoinTarget(from Caller, m *wire.RoomJoin) *Fault {
 	ways := []bool{m.Room != "", m.Code != "", m.Friend != "", m.Quick != nil}
 	if len(slices.DeleteFunc(ways, func(given bool) bool { return !given })) > 1 {
 		return Bad("room.join: set only one of room, code, friend and quick")
 	}
 	if m.Others != nil {
-		if bad := sound("room.join.others", m.Others); bad != nil {
+		if bad := checkListQuery("room.join.others", m.Others); bad != nil {
 			return bad
 		}
 	}
 	switch _, good := wire.LobbyCode(m.Code); {
 	case !m.Seeks() || from.User == "":
-		return oneself(from, "room.join", m.Room)
+		return checkOwnCommand(from, "room.join", m.Room)
 	case m.Code != "" && !good:
 		return Bad("room.join.code: must be %d letters and digits", wire.LobbyCodeLength)
 	case m.Friend != "":
@@ -75,7 +72,7 @@ func checkQuick(from Caller, m *wire.RoomJoin) *Fault {
 	return checkRoomCreate(from, create).In("room.join.quick.create")
 }
 
-// Implied are the commands that a token must allow, too, for one that does what they do.
+// Implied returns the other commands that a token must allow because this one does their work.
 func Implied(c *wire.Command) (names []string) {
 	if c.GetRoomJoin().GetQuick().GetCreate() != nil {
 		names = append(names, "room.create")
@@ -86,7 +83,8 @@ func Implied(c *wire.Command) (names []string) {
 	return names
 }
 
-// mayFind reports that a confined token lets a join look for its room. That of a code is checked when it is known.
+// mayFind reports whether a restricted token lets a join look for its room. The room of a code is checked once it is
+// known.
 func (o Only) mayFind(m *wire.RoomJoin) bool {
 	if m.Others != nil && !o.hasKind(m.Others.Kind) {
 		return false

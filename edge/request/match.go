@@ -8,11 +8,9 @@ import (
 	"muster/clients/wire"
 )
 
-// Exclusive groups, parties and matchmaking.
-
 const wantPool = "must be a pool name: 1 to 32 characters from A-Z a-z 0-9 . _ @ + = -"
 
-func groupSettings(m *wire.LobbySettings) *Fault {
+func checkGroupSettings(m *wire.LobbySettings) *Fault {
 	if m.GetGroup() != "" && !wire.ValidPool(m.Group) {
 		return Bad("group: " + wantKind)
 	}
@@ -22,23 +20,23 @@ func groupSettings(m *wire.LobbySettings) *Fault {
 	return nil
 }
 
-func party(id string) *Fault {
+func checkPartyID(id string) *Fault {
 	if id == "" {
 		return nil
 	}
-	return madeRoom(id)
+	return checkPersistentID(id)
 }
 
-func withParty(m *wire.RoomJoin) *Fault {
+func checkJoinParty(m *wire.RoomJoin) *Fault {
 	if m.Party != "" && (m.Wait || m.Party == m.Room) {
 		return Bad("a party cannot use wait or join its own lobby")
 	}
-	return party(m.Party)
+	return checkPartyID(m.Party)
 }
 
-func checkLobbyMine(from Caller, _ *wire.LobbyMine) *Fault { return aUser(from).In("lobby.mine") }
+func checkLobbyMine(from Caller, _ *wire.LobbyMine) *Fault { return requireUser(from).In("lobby.mine") }
 
-func aUser(from Caller) *Fault {
+func requireUser(from Caller) *Fault {
 	if from.User == "" {
 		return Bad("requires a user")
 	}
@@ -55,10 +53,12 @@ func checkQueueJoin(from Caller, m *wire.QueueJoin) *Fault {
 	case m.TtlMs != 0 && (m.TtlMs < wire.MinTicketMs || m.TtlMs > wire.MaxTicketMs):
 		return Bad("queue.join.ttl_ms: must be between %d and %d", wire.MinTicketMs, wire.MaxTicketMs)
 	}
-	return cmp.Or(aUser(from).In("queue.join"), party(m.Party).In("queue.join.party"))
+	return cmp.Or(requireUser(from).In("queue.join"), checkPartyID(m.Party).In("queue.join.party"))
 }
 
-func checkQueueLeave(from Caller, _ *wire.QueueLeave) *Fault { return aUser(from).In("queue.leave") }
+func checkQueueLeave(from Caller, _ *wire.QueueLeave) *Fault {
+	return requireUser(from).In("queue.leave")
+}
 
 func checkQueueClaim(_ Caller, m *wire.QueueClaim) *Fault {
 	if m.Limit > wire.MaxClaim {
@@ -67,7 +67,7 @@ func checkQueueClaim(_ Caller, m *wire.QueueClaim) *Fault {
 	return nil
 }
 
-func aClaim(claim uint64) *Fault {
+func requireLease(claim uint64) *Fault {
 	if claim == 0 {
 		return Bad("missing")
 	}
@@ -75,7 +75,7 @@ func aClaim(claim uint64) *Fault {
 }
 
 func checkQueueRelease(_ Caller, m *wire.QueueRelease) *Fault {
-	return aClaim(m.Claim).In("queue.release.claim")
+	return requireLease(m.Claim).In("queue.release.claim")
 }
 
 func checkQueueCommit(_ Caller, m *wire.QueueCommit) *Fault {
@@ -86,15 +86,15 @@ func checkQueueCommit(_ Caller, m *wire.QueueCommit) *Fault {
 	if n := len(m.Tickets); n == 0 || n > wire.MaxClaim || len(ids) != n {
 		return Bad("queue.commit.tickets: must list 1 to %d distinct tickets", wire.MaxClaim)
 	}
-	return aClaim(m.Claim).In("queue.commit.claim")
+	return requireLease(m.Claim).In("queue.commit.claim")
 }
 
-// partyOf is the party that a command is for, if any.
+// partyOf returns the party that a command brings along, if any.
 func partyOf(c *wire.Command) string {
 	return cmp.Or(c.GetRoomJoin().GetParty(), c.GetQueueJoin().GetParty())
 }
 
-// askParty asks a party who is in it, so that neither a lobby nor a queue waits for that.
+// askParty returns the query for a party's members, so that neither a lobby nor a queue has to wait for them.
 func askParty(from Caller, c *wire.Command) []*link.Up {
 	id := partyOf(c)
 	if id == "" {
@@ -106,7 +106,7 @@ func askParty(from Caller, c *wire.Command) []*link.Up {
 	return []*link.Up{{Shard: link.ShardOf(from.App, link.KindRoom, id), Body: &link.Up_Ask{Ask: ask}}}
 }
 
-// attributesFor is what the caller's token says of it, where a queue or a party may need that.
+// attributesFor returns the attributes in the caller's token if a queue or a party may need them.
 func (from Caller) attributesFor(c *wire.Command) string {
 	if c.GetQueueJoin() == nil && c.GetRoomJoin() == nil && c.GetRoomCreate() == nil {
 		return ""

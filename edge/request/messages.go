@@ -8,8 +8,6 @@ import (
 	"muster/clients/wire"
 )
 
-// What is done with the messages of a room beside writing and reading them.
-
 func checkReact(from Caller, m *wire.React) *Fault {
 	switch {
 	case from.User == "":
@@ -17,18 +15,14 @@ func checkReact(from Caller, m *wire.React) *Fault {
 	case m.Key == "" || len(m.Key) > wire.MaxReactionKey:
 		return Bad("react.key: must be 1 to %d bytes", wire.MaxReactionKey)
 	}
-	return roomOrUser(from, m.Room, m.User).In("react")
+	return nil
 }
 
-func checkReceipts(from Caller, m *wire.Receipts) *Fault {
-	return roomOrUser(from, m.Room, m.User).In("receipts")
-}
-
-func checkAppend(from Caller, m *wire.Append) *Fault {
+func checkAppend(_ Caller, m *wire.Append) *Fault {
 	if len(m.Text) > wire.MaxGrown {
 		return Over("append.text: must be at most %d bytes", wire.MaxGrown)
 	}
-	return roomOrUser(from, m.Room, m.User).In("append")
+	return nil
 }
 
 func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
@@ -38,10 +32,10 @@ func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
 	case !changes && m.Room == "":
 		return nil
 	case m.Body == "":
-		return madeRoom(m.Room).In("scheduled.room")
+		return checkPersistentID(m.Room).In("scheduled.room")
 	}
 	as := &wire.Send{Room: m.Room, ClientId: m.ClientId, Preview: m.Preview}
-	return cmp.Or(said(from, as).In("scheduled"), body(from, m.Body).In("scheduled.body"))
+	return cmp.Or(checkWritten(from, as).In("scheduled"), checkBody(from, m.Body).In("scheduled.body"))
 }
 
 // RoomAck returns the message that tells a room how far a device has received it. The room does not respond.
@@ -55,7 +49,7 @@ func RoomAck(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
 
 // CheckRewrite validates the body and preview that the moderation hook puts in place of a client's.
 func CheckRewrite(text, preview string) *Fault {
-	if bad := body(Caller{AnyUser: func() bool { return true }}, text); bad != nil {
+	if bad := checkBody(Caller{AnyUser: func() bool { return true }}, text); bad != nil {
 		return bad.In("body")
 	}
 	if utf8.RuneCountInString(preview) > wire.MaxPreview {

@@ -32,7 +32,7 @@ func checkPublish(from Caller, m *wire.Publish) *Fault {
 	case m.AckMode != "" && m.AckMode != "each_device" && m.AckMode != "any_device":
 		return Bad("publish.ack_mode: must be each_device or any_device")
 	}
-	return body(from, m.Body).In("publish.body")
+	return checkBody(from, m.Body).In("publish.body")
 }
 
 // written is when a message, an edit or a reaction was: its id tells, as it may come again after an outage. Receipts

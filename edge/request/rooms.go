@@ -15,8 +15,8 @@ const (
 	wantKind = "must be 1 to 32 characters from A-Z a-z 0-9 . _ @ + = -"
 )
 
-// roomOrUser says what is wrong with how a command names its room.
-func roomOrUser(from Caller, room, user string) *Fault {
+// checkRoomOrUser validates the address of a command that names either a room or the other user of a direct room.
+func checkRoomOrUser(from Caller, room, user string) *Fault {
 	switch {
 	case room != "" && user != "":
 		return Bad("set either room or user, not both")
@@ -25,11 +25,11 @@ func roomOrUser(from Caller, room, user string) *Fault {
 	case user != "":
 		return from.other(user).In("user")
 	}
-	return madeRoom(room).In("room")
+	return checkPersistentID(room).In("room")
 }
 
-// createdRoom is the id of the room that a command makes: what an application says, or else what follows from who asks,
-// and the client's id. So a request that comes twice makes one room.
+// createdRoom returns the ID of the room that a command creates, and its idempotency key. Unless the backend chooses
+// the ID, it is derived from the caller and client_id, so that a repeated request creates only one room.
 func createdRoom(from Caller, m *wire.RoomCreate) (room, client string) {
 	if from.Backend && m.Room != "" {
 		return m.Room, ""
@@ -57,12 +57,12 @@ func checkRoomCreate(from Caller, m *wire.RoomCreate) *Fault {
 		return bad
 	}
 	return cmp.Or(
-		Settings(m.Room, m.Settings).In("room.create.settings"), document(from, "room.create", m.Document),
-		seatType(m.Type).In("room.create.type"), memberData(from, "room.create", m.Data),
+		Settings(m.Room, m.Settings).In("room.create.settings"), checkDocumentPatches(from, "room.create", m.Document),
+		checkSeatTypeName(m.Type).In("room.create.type"), checkSeatData(from, "room.create", m.Data),
 	)
 }
 
-// Settings says what is wrong with those of a room; of is its id, or its kind.
+// Settings validates a room's settings. of is the room's ID or its kind.
 func Settings(of string, m *wire.RoomSettings) *Fault {
 	if wire.KindOf(of) == wire.DirectKind && (m.GetJoin()+m.GetSend()+m.GetEnter() != "" || m.GetLobby() != nil) {
 		return Bad("a direct room cannot have the settings join, send, enter or lobby")
@@ -87,7 +87,7 @@ func Settings(of string, m *wire.RoomSettings) *Fault {
 	return cmp.Or(
 		checkRetention(m.KeepMs, wire.MinKeepMs, wire.MaxKeepMs).In("keep_ms"),
 		checkRetention(m.KeepBytes, wire.MinKeepBytes, wire.MaxKeepBytes).In("keep_bytes"),
-		cmp.Or(lobbySettings(m.Lobby), lifeSettings(m.Lobby)).In("lobby"),
+		cmp.Or(checkLobbyRules(m.Lobby), checkLifecycleSettings(m.Lobby)).In("lobby"),
 	)
 }
 
@@ -99,7 +99,7 @@ func checkRetention(limit *uint64, least, most uint64) *Fault {
 	return Bad("must be between %d and %d, or %d for no limit", least, most, uint64(wire.NoEnd))
 }
 
-// oneOf says that a word is none of some. It may be absent.
+// oneOf validates a word that must be empty or one of the given ones.
 func oneOf(word string, of ...string) *Fault {
 	if word == "" || slices.Contains(of, word) {
 		return nil
@@ -107,9 +107,7 @@ func oneOf(word string, of ...string) *Fault {
 	return Bad("must be %s or %s", strings.Join(of[:len(of)-1], ", "), of[len(of)-1])
 }
 
-func checkRoomGet(_ Caller, m *wire.RoomGet) *Fault { return madeRoom(m.Room).In("room.get.room") }
-
-func madeRoom(id string) *Fault {
+func checkPersistentID(id string) *Fault {
 	if !wire.ValidRoom(id) {
 		return Bad(wantRoom)
 	}
@@ -117,7 +115,7 @@ func madeRoom(id string) *Fault {
 }
 
 func checkSend(from Caller, m *wire.Send) *Fault {
-	if bad := said(from, m); bad != nil {
+	if bad := checkWritten(from, m); bad != nil {
 		return bad.In("send")
 	}
 	if m.Due != 0 && (from.User == "" || m.Open || m.Read != 0) {
@@ -129,18 +127,18 @@ func checkSend(from Caller, m *wire.Send) *Fault {
 	if bad := from.users("send.mentions", m.Mentions); bad != nil {
 		return bad
 	}
-	return body(from, m.Body).In("send.body")
+	return checkBody(from, m.Body).In("send.body")
 }
 
 func checkEdit(from Caller, m *wire.Edit) *Fault {
-	if bad := said(from, m); bad != nil {
+	if bad := checkWritten(from, m); bad != nil {
 		return bad.In("edit")
 	}
-	return body(from, m.Body).In("edit.body")
+	return checkBody(from, m.Body).In("edit.body")
 }
 
-// said checks what is written into a room once, under a client id.
-func said(from Caller, m interface {
+// checkWritten validates the fields that send and edit have in common.
+func checkWritten(from Caller, m interface {
 	GetRoom() string
 	GetUser() string
 	GetClientId() string
@@ -152,11 +150,7 @@ func said(from Caller, m interface {
 	if utf8.RuneCountInString(m.GetPreview()) > wire.MaxPreview {
 		return Bad("preview: must be at most %d characters", wire.MaxPreview)
 	}
-	return roomOrUser(from, m.GetRoom(), m.GetUser())
-}
-
-func checkDelete(from Caller, m *wire.Delete) *Fault {
-	return roomOrUser(from, m.Room, m.User).In("delete")
+	return checkRoomOrUser(from, m.GetRoom(), m.GetUser())
 }
 
 func checkCast(from Caller, m *wire.Cast) *Fault {
@@ -173,14 +167,14 @@ func checkCast(from Caller, m *wire.Cast) *Fault {
 	case len(m.Body) > most:
 		return &Fault{Code: wire.CodeTooLarge, Message: fmt.Sprintf("cast.body: must be at most %d bytes", most)}
 	}
-	if bad := roomOrUser(from, m.Room, m.User); bad != nil {
+	if bad := checkRoomOrUser(from, m.Room, m.User); bad != nil {
 		return bad.In("cast")
 	}
-	return body(from, m.Body).In("cast.body")
+	return checkBody(from, m.Body).In("cast.body")
 }
 
-// body says what is wrong with the application's JSON in a message.
-func body(from Caller, text string) *Fault {
+// checkBody validates the JSON body of a message.
+func checkBody(from Caller, text string) *Fault {
 	switch {
 	case text == "":
 		return Bad("missing: must be a JSON value")
@@ -192,11 +186,11 @@ func body(from Caller, text string) *Fault {
 	return Document(text, from.AnyUser)
 }
 
-func checkHistory(from Caller, m *wire.History) *Fault {
+func checkHistory(_ Caller, m *wire.History) *Fault {
 	if m.After != nil && m.Before|m.ReplyTo != 0 {
 		return Bad("history: after cannot be used with before or reply_to")
 	}
-	return roomOrUser(from, m.Room, m.User).In("history")
+	return nil
 }
 
 func checkHistories(from Caller, m *wire.Histories) *Fault {
@@ -213,41 +207,44 @@ func checkHistories(from Caller, m *wire.Histories) *Fault {
 	return nil
 }
 
-func checkRead(from Caller, m *wire.Read) *Fault { return roomOrUser(from, m.Room, m.User).In("read") }
-
 func checkConversationSet(from Caller, m *wire.ConversationSet) *Fault {
-	return roomOrUser(from, m.Room, m.User).In("conversation")
+	return checkRoomOrUser(from, m.Room, m.User).In("conversation")
 }
 
-// oneself checks a command that is about the caller.
-func oneself(from Caller, name, room string) *Fault {
+// checkOwnCommand validates a command that a user gives about themselves.
+func checkOwnCommand(from Caller, name, room string) *Fault {
 	if from.User == "" {
 		return Bad("%s: requires a user", name)
 	}
-	return madeRoom(room).In(name + ".room")
+	return checkPersistentID(room).In(name + ".room")
 }
 
 func checkRoomJoin(from Caller, m *wire.RoomJoin) *Fault {
-	return cmp.Or(checkWay(from, m), wishes(from, m), withParty(m).In("room.join.party"))
+	return cmp.Or(checkJoinTarget(from, m), checkSeatRequest(from, m), checkJoinParty(m).In("room.join.party"))
 }
 
-func checkRoomQuit(from Caller, m *wire.RoomQuit) *Fault { return oneself(from, "room.quit", m.Room) }
+func checkRoomQuit(from Caller, m *wire.RoomQuit) *Fault {
+	return checkOwnCommand(from, "room.quit", m.Room)
+}
 
 func checkRoomAdd(from Caller, m *wire.RoomAdd) *Fault {
-	return cmp.Or(oneOf(m.Role, "member", "moderator", "owner").In("room.add.role"), membersOf(from, "room.add", m))
+	return cmp.Or(oneOf(m.Role, "member", "moderator", "owner").In("room.add.role"),
+		checkMemberList(from, "room.add", m))
 }
 
-func checkRoomMute(from Caller, m *wire.RoomMute) *Fault { return membersOf(from, "room.mute", m) }
+func checkRoomMute(from Caller, m *wire.RoomMute) *Fault {
+	return checkMemberList(from, "room.mute", m)
+}
 
 func checkRoomRemove(from Caller, m *wire.RoomRemove) *Fault {
 	if m.Until != 0 && !m.Ban {
 		return Bad("room.remove.until: requires ban")
 	}
-	return membersOf(from, "room.remove", m)
+	return checkMemberList(from, "room.remove", m)
 }
 
-// membersOf checks a command about some users in a room.
-func membersOf(from Caller, name string, m interface {
+// checkMemberList validates a command about a list of users in a room.
+func checkMemberList(from Caller, name string, m interface {
 	GetRoom() string
 	GetUsers() []string
 }) *Fault {
@@ -262,43 +259,43 @@ func membersOf(from Caller, name string, m interface {
 	return from.users(name+".users", m.GetUsers())
 }
 
-func checkRoomEnd(_ Caller, m *wire.RoomEnd) *Fault { return madeRoom(m.Room).In("room.end.room") }
-
 func checkRoomMembers(_ Caller, m *wire.RoomMembers) *Fault {
 	if m.Limit > wire.MaxMembersPage {
 		return Over("room.members.limit: must be at most %d", wire.MaxMembersPage)
 	}
-	return madeRoom(m.Room).In("room.members.room")
+	return nil
 }
 
 func checkRoomSet(from Caller, m *wire.RoomSet) *Fault {
-	if bad := madeRoom(m.Room); bad != nil {
+	if bad := checkPersistentID(m.Room); bad != nil {
 		return bad.In("room.set.room")
 	}
 	if m.Settings == nil && m.Document == nil {
 		return Bad("room.set: requires settings, document or both")
 	}
-	return cmp.Or(document(from, "room.set", m.Document), Settings(m.Room, m.Settings).In("room.set.settings"))
+	return cmp.Or(checkDocumentPatches(from, "room.set", m.Document),
+		Settings(m.Room, m.Settings).In("room.set.settings"))
 }
 
-// document checks the patches of a command for a room's document. In an entry they lie deeper than a body.
-func document(from Caller, command string, d *wire.RoomDocument) *Fault {
+// checkDocumentPatches validates the patches for a room's document. In a log entry they are nested two levels deeper
+// than a body.
+func checkDocumentPatches(from Caller, command string, d *wire.RoomDocument) *Fault {
 	part := func(name, change string) *Fault {
-		return patch(from, change, wire.MaxRawDepth-2).In(command + ".document." + name)
+		return checkMergePatch(from, change, wire.MaxRawDepth-2).In(command + ".document." + name)
 	}
 	return cmp.Or(part("public", d.GetPublic()), part("members", d.GetMembers()), part("owner", d.GetOwner()),
 		part("server", d.GetServer()))
 }
 
-// patch says what is wrong with a JSON merge patch. It may be absent.
-func patch(from Caller, change string, depth int) *Fault {
+// checkMergePatch validates a JSON merge patch, which may be empty.
+func checkMergePatch(from Caller, change string, depth int) *Fault {
 	switch {
 	case change == "":
 		return nil
 	case change[0] != '{':
 		return Bad("must be a JSON object")
 	}
-	if bad := body(from, change); bad != nil || wire.Nested([]byte(change)) <= depth {
+	if bad := checkBody(from, change); bad != nil || wire.Nested([]byte(change)) <= depth {
 		return bad
 	}
 	return Bad("must be nested at most %d levels deep", depth)

@@ -97,12 +97,34 @@ func (l *Command) address(from Caller, c *wire.Command) (room, clientID string) 
 			return createdRoom(from, create)
 		}
 		room = m.(interface{ GetRoom() string }).GetRoom()
-		// In lobby.owner, user is the new owner and not the other side of a direct room.
-		if to, ok := m.(interface{ GetUser() string }); ok && to.GetUser() != "" && c.GetLobbyOwner() == nil {
-			room = wire.DirectRoom(from.User, to.GetUser())
+		if user, _ := directUser(m); user != "" {
+			room = wire.DirectRoom(from.User, user)
 		}
 	}
 	return room, clientID
+}
+
+// directUser returns the other user of the direct room that a message addresses, and whether it can address one.
+func directUser(m any) (user string, can bool) {
+	to, can := m.(interface{ GetUser() string })
+	if _, newOwner := m.(*wire.LobbyOwner); newOwner || !can {
+		return "", false
+	}
+	return to.GetUser(), true
+}
+
+// checkRoom validates the room that a command addresses. room.create and room.join need not name one, so their own
+// validators do this.
+func (l *Command) checkRoom(from Caller, c *wire.Command) *Fault {
+	if l.Spec.Owner != wire.CommandSpec_ROOM || c.GetRoomCreate() != nil || c.GetRoomJoin() != nil {
+		return nil
+	}
+	m := l.message(c)
+	room := m.(interface{ GetRoom() string }).GetRoom()
+	if user, can := directUser(m); can {
+		return checkRoomOrUser(from, room, user).In(l.Name)
+	}
+	return checkPersistentID(room).In(l.Name + ".room")
 }
 
 // checkAddress validates what is needed to forward a request to a durable actor.

@@ -6,8 +6,8 @@ import (
 	"muster/clients/wire"
 )
 
-// seatSettings says what is wrong with the seats that a lobby is to have.
-func seatSettings(m *wire.LobbySettings) *Fault {
+// checkSeatSettings validates the settings for a lobby's seats.
+func checkSeatSettings(m *wire.LobbySettings) *Fault {
 	switch n := m.GetCapacity(); {
 	case m == nil:
 		return nil
@@ -18,10 +18,10 @@ func seatSettings(m *wire.LobbySettings) *Fault {
 	case len(m.GetBuild()) > wire.MaxBuild:
 		return Bad("build: must be at most %d bytes", wire.MaxBuild)
 	}
-	return seatTypes(m.Types).In("types")
+	return checkSeatTypeList(m.Types).In("types")
 }
 
-func seatTypes(types []*wire.SeatType) *Fault {
+func checkSeatTypeList(types []*wire.SeatType) *Fault {
 	if len(types) > wire.MaxSeatTypes {
 		return Bad("at most %d seat types are allowed", wire.MaxSeatTypes)
 	}
@@ -29,7 +29,7 @@ func seatTypes(types []*wire.SeatType) *Fault {
 	for _, t := range types {
 		seats += uint64(t.Capacity)
 		switch {
-		case t.Type == "" || seatType(t.Type) != nil:
+		case t.Type == "" || checkSeatTypeName(t.Type) != nil:
 			return Bad("type: " + wantKind)
 		case t.Type == wire.Spectator:
 			return Bad("type: spectator is built in; set spectators instead")
@@ -48,28 +48,28 @@ func seatTypes(types []*wire.SeatType) *Fault {
 	return nil
 }
 
-// seatType says what is wrong with the name of one. It may be absent.
-func seatType(name string) *Fault {
+// checkSeatTypeName validates the name of a seat type, which may be empty.
+func checkSeatTypeName(name string) *Fault {
 	if name != "" && (!wire.ValidID(name) || len(name) > wire.MaxSeatType) {
 		return Bad(wantKind)
 	}
 	return nil
 }
 
-func memberData(from Caller, command string, d *wire.MemberData) *Fault {
+func checkSeatData(from Caller, command string, d *wire.MemberData) *Fault {
 	if d != nil && from.User == "" {
 		return Bad("%s.data: requires a user", command)
 	}
-	return cmp.Or(patch(from, d.GetPublic(), ShallowDepth).In(command+".data.public"),
-		patch(from, d.GetSelf(), ShallowDepth).In(command+".data.self"))
+	return cmp.Or(checkMergePatch(from, d.GetPublic(), ShallowDepth).In(command+".data.public"),
+		checkMergePatch(from, d.GetSelf(), ShallowDepth).In(command+".data.self"))
 }
 
-// wishes checks what a join says of the seat.
-func wishes(from Caller, m *wire.RoomJoin) *Fault {
+// checkSeatRequest validates what a join requests for its seat.
+func checkSeatRequest(from Caller, m *wire.RoomJoin) *Fault {
 	if len(m.Build) > wire.MaxBuild {
 		return Bad("room.join.build: must be at most %d bytes", wire.MaxBuild)
 	}
-	return cmp.Or(seatType(m.Type).In("room.join.type"), memberData(from, "room.join", m.Data))
+	return cmp.Or(checkSeatTypeName(m.Type).In("room.join.type"), checkSeatData(from, "room.join", m.Data))
 }
 
 func checkLobbySeat(from Caller, m *wire.LobbySeat) *Fault {
@@ -82,7 +82,7 @@ func checkLobbySeat(from Caller, m *wire.LobbySeat) *Fault {
 	moved := map[string]bool{}
 	for _, move := range m.Moves {
 		user := cmp.Or(move.User, from.User)
-		if bad := cmp.Or(User(user, from.AnyUser).In("user"), seatType(move.Type).In("type")); bad != nil {
+		if bad := cmp.Or(User(user, from.AnyUser).In("user"), checkSeatTypeName(move.Type).In("type")); bad != nil {
 			return bad.In("lobby.seat.moves")
 		}
 		if moved[user] {
@@ -90,19 +90,19 @@ func checkLobbySeat(from Caller, m *wire.LobbySeat) *Fault {
 		}
 		moved[user] = true
 	}
-	return cmp.Or(madeRoom(m.Room).In("lobby.seat.room"), memberData(from, "lobby.seat", m.Data))
+	return cmp.Or(checkPersistentID(m.Room).In("lobby.seat.room"), checkSeatData(from, "lobby.seat", m.Data))
 }
 
 func checkLobbyReserve(from Caller, m *wire.LobbyReserve) *Fault {
-	return forGuests(from, "lobby.reserve", m, 1000, 120_000)
+	return checkGuests(from, "lobby.reserve", m, 1000, 120_000)
 }
 
 func checkLobbyInvite(from Caller, m *wire.LobbyInvite) *Fault {
-	return forGuests(from, "lobby.invite", m, 10_000, 604_800_000)
+	return checkGuests(from, "lobby.invite", m, 10_000, 604_800_000)
 }
 
-// forGuests checks a command that lets some users in for a time.
-func forGuests(from Caller, name string, m interface {
+// checkGuests validates a command that admits some users for a limited time.
+func checkGuests(from Caller, name string, m interface {
 	GetRoom() string
 	GetUsers() []string
 	GetType() string
@@ -114,5 +114,13 @@ func forGuests(from Caller, name string, m interface {
 	case ms != 0 && (ms < least || ms > most):
 		return Bad("%s.ttl_ms: must be between %d and %d", name, least, most)
 	}
-	return cmp.Or(membersOf(from, name, m), seatType(m.GetType()).In(name+".type"))
+	return cmp.Or(checkMemberList(from, name, m), checkSeatTypeName(m.GetType()).In(name+".type"))
+}
+
+// checkLobbyRules validates a lobby's settings for seats and groups.
+func checkLobbyRules(m *wire.LobbySettings) *Fault {
+	if bad := checkSeatSettings(m); bad != nil {
+		return bad
+	}
+	return checkGroupSettings(m)
 }

@@ -8,13 +8,13 @@ import (
 	"muster/clients/wire"
 )
 
-// wantID says what ids of rooms and devices are.
+// wantID describes the IDs of rooms and devices in error messages.
 const wantID = "must be 1 to 128 characters from A-Z a-z 0-9 . _ @ + = -"
 
-// anyRoom reports that an id can be a room's, whether or not it lasts.
+// anyRoom reports whether id is valid for an ephemeral or a persistent room.
 func anyRoom(id string) bool { return wire.ValidID(id) || wire.ValidRoom(id) }
 
-// checkConnect leaves the token to the edge.
+// checkConnect validates everything but the token, which the edge node verifies.
 func checkConnect(from Caller, m *wire.Connect) *Fault {
 	switch {
 	case !wire.ValidID(m.DeviceId):
@@ -150,14 +150,5 @@ func checkAck(_ Caller, m *wire.Ack) *Fault {
 	return nil
 }
 
-// wantEpoch says what the epoch of an outbox is to a client.
+// wantEpoch describes an outbox's epoch in error messages.
 const wantEpoch = "must be the 16 hex digits that the server returned"
-
-// Every request of these commands is valid.
-
-func checkRefresh(Caller, *wire.Refresh) *Fault             { return nil }
-func checkBye(Caller, *wire.Bye) *Fault                     { return nil }
-func checkPing(Caller, *wire.Ping) *Fault                   { return nil }
-func checkActivity(Caller, *wire.Activity) *Fault           { return nil }
-func checkClientState(Caller, *wire.ClientState) *Fault     { return nil }
-func checkConversations(Caller, *wire.Conversations) *Fault { return nil }

@@ -5,7 +5,7 @@ import (
 	"muster/clients/wire"
 )
 
-// WithoutSession says why a command cannot be done for a client that has no session; nil: it can.
+// WithoutSession rejects a command that needs a session.
 func WithoutSession(from Caller, c *wire.Command) *Fault {
 	switch line := Of(c); {
 	case line.Here() && !line.Spec.Sessionless:
@@ -18,7 +18,7 @@ func WithoutSession(from Caller, c *wire.Command) *Fault {
 	return nil
 }
 
-// DeviceAck is what the core is told of an ack of the outbox that comes without a session.
+// DeviceAck returns the message for an outbox ack from a client without a session.
 func DeviceAck(from Caller, m *wire.Ack) *link.Up {
 	epoch, _ := wire.ParseEpoch(m.Epoch)
 	ack := &link.DeviceAck{Device: from.Device, Epoch: epoch, Offset: m.Outbox}

@@ -34,7 +34,9 @@ func main() {
 			if err := writeCodec(p, f, commands); err != nil {
 				return err
 			}
-			writeTable(p, commands)
+			if err := writeTable(p, commands); err != nil {
+				return err
+			}
 			writeRetries(p, commands)
 			writeReference(p, f, commands)
 			writeCSharp(p, f, commands)

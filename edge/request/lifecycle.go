@@ -6,10 +6,8 @@ import (
 	"muster/clients/wire"
 )
 
-// The commands by which a lobby gets ready, and is handed to a game server.
-
-// lifeSettings says what is wrong with a lobby's times and policies.
-func lifeSettings(m *wire.LobbySettings) *Fault {
+// checkLifecycleSettings validates a lobby's timers and policies.
+func checkLifecycleSettings(m *wire.LobbySettings) *Fault {
 	if m == nil {
 		return nil
 	}
@@ -47,15 +45,11 @@ func timeOrNoEnd(ms *uint64, most uint64) *Fault {
 }
 
 func checkLobbyReady(from Caller, m *wire.LobbyReady) *Fault {
-	return oneself(from, "lobby.ready", m.Room)
+	return checkOwnCommand(from, "lobby.ready", m.Room)
 }
 func checkLobbyToken(from Caller, m *wire.LobbyToken) *Fault {
-	return oneself(from, "lobby.token", m.Room)
+	return checkOwnCommand(from, "lobby.token", m.Room)
 }
-func checkLobbyStart(_ Caller, m *wire.LobbyStart) *Fault {
-	return madeRoom(m.Room).In("lobby.start.room")
-}
-
 func checkLobbyOwner(from Caller, m *wire.LobbyOwner) *Fault {
 	if len(m.Successors) > wire.MaxSuccessors {
 		return Over("lobby.owner.successors: at most %d users are allowed", wire.MaxSuccessors)
@@ -65,7 +59,7 @@ func checkLobbyOwner(from Caller, m *wire.LobbyOwner) *Fault {
 			return bad.In("lobby.owner.user")
 		}
 	}
-	return cmp.Or(madeRoom(m.Room).In("lobby.owner.room"), from.users("lobby.owner.successors", m.Successors))
+	return cmp.Or(checkPersistentID(m.Room).In("lobby.owner.room"), from.users("lobby.owner.successors", m.Successors))
 }
 
 func checkLobbyServer(from Caller, m *wire.LobbyServer) *Fault {
@@ -82,9 +76,9 @@ func checkLobbyServer(from Caller, m *wire.LobbyServer) *Fault {
 	case wire.Nested([]byte(m.Data)) > wire.MaxRawDepth-2: // in an entry it lies deeper than a body
 		return Bad("lobby.server.data: must be nested at most %d levels deep", wire.MaxRawDepth-2)
 	default:
-		if bad := body(from, m.Data); bad != nil {
+		if bad := checkBody(from, m.Data); bad != nil {
 			return bad.In("lobby.server.data")
 		}
 	}
-	return madeRoom(m.Room).In("lobby.server.room")
+	return nil
 }

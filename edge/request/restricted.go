@@ -7,10 +7,11 @@ import (
 	"muster/clients/wire"
 )
 
-// Only are the rooms, and kinds of rooms as kind:*, that a token is confined to; nil: it is not confined.
+// Only lists the rooms that a token is restricted to. An entry kind:* stands for all rooms of a kind. A nil Only
+// restricts nothing.
 type Only []string
 
-// Has reports that the bearer may have to do with a room.
+// Has reports whether the token covers a room.
 func (o Only) Has(room string) bool {
 	if o == nil {
 		return true
@@ -19,7 +20,7 @@ func (o Only) Has(room string) bool {
 	return slices.Contains(o, room) || made && slices.Contains(o, kind+":*")
 }
 
-// Check refuses a command that reaches beyond these rooms and the bearer itself.
+// Check rejects a command that concerns anything other than these rooms and the token's own user.
 func (o Only) Check(from Caller, c *wire.Command) *Fault {
 	if o == nil || o.allows(from, c) {
 		return nil
@@ -35,7 +36,7 @@ func (o Only) Narrow(r *wire.Reply) {
 	}
 }
 
-// allows says no to what it does not know, so that a new command opens nothing.
+// allows rejects every command that it does not know, so that a new command grants no access.
 func (o Only) allows(from Caller, c *wire.Command) bool {
 	line := Of(c)
 	if line.Spec.OwnUser {
@@ -43,7 +44,7 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 	}
 	switch m := c.Method.(type) {
 	case *wire.Command_Connect:
-		return len(m.Connect.Watch) == 0 && !m.Connect.Contacts // its rooms are refused one by one
+		return len(m.Connect.Watch) == 0 && !m.Connect.Contacts // its rooms are checked one by one
 	case *wire.Command_RoomEnter:
 		return o.Has(m.RoomEnter.Room)
 	case *wire.Command_RoomWindow:
