@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"muster/clients/wire"
 	"muster/edge/api"
 	"muster/edge/auth"
 	"muster/edge/request"
@@ -25,10 +26,10 @@ func TestTableOfCommands(t *testing.T) {
 	if err := json.Unmarshal(w.Body.Bytes(), &api); err != nil {
 		t.Fatal(err)
 	}
-	calls := map[string]bool{"": true}
+	served := map[*wire.CommandSpec]bool{}
 	for _, path := range api.Paths {
 		for _, call := range path {
-			calls[call.OperationID] = true
+			served[wire.SpecOfOperation(call.OperationID)] = true
 		}
 	}
 	r := newRig(t)
@@ -37,14 +38,11 @@ func TestTableOfCommands(t *testing.T) {
 		if _, err := auth.Sign(key, auth.Claims{User: "u", Caps: []string{l.Name}}); err != nil {
 			t.Errorf("%s: %v", l.Name, err)
 		}
-		if !calls[l.Spec.Http] {
-			t.Errorf("%s: the HTTP API has no operation %s", l.Name, l.Spec.Http)
-		}
 		here := alone[l.Name] != nil || r.edge.hubs[0].answers[l.Name] != nil || l.Name == "connect"
 		if here != l.Here() {
 			t.Errorf("%s: the edge answers: %v, as the table has it: %v", l.Name, here, l.Here())
 		}
-		if !here && l.Spec.Http == "" {
+		if !here && !served[l.Spec] {
 			t.Errorf("%s: a backend cannot do it", l.Name)
 		}
 	}

@@ -106,7 +106,7 @@ func (c *Client) Query(ctx context.Context, users ...string) ([]Presence, error)
 func (c *Client) SetStatus(ctx context.Context, s Status) error {
 	c.input()
 	m := s.command()
-	err := c.call(ctx, &wire.Command{Method: &wire.Command_Status{Status: m}}, complete)
+	_, err := c.Commands().Status(ctx, m)
 	switch {
 	case err != nil || s.State == Invisible: // which leaves the status as it is
 	case m.TtlMs == 0:
@@ -133,7 +133,7 @@ func (c *Client) SetClaim(ctx context.Context, claim Claim) error {
 	if err != nil {
 		return err
 	}
-	if err = c.call(ctx, &wire.Command{Method: &wire.Command_Claim{Claim: m}}, complete); err == nil {
+	if _, err = c.Commands().Claim(ctx, m); err == nil {
 		c.keepClaim(m)
 	}
 	return err
@@ -141,7 +141,7 @@ func (c *Client) SetClaim(ctx context.Context, claim Claim) error {
 
 // EndClaim removes a claim.
 func (c *Client) EndClaim(ctx context.Context, id string) error {
-	err := c.call(ctx, &wire.Command{Method: &wire.Command_ClaimEnd{ClaimEnd: &wire.ClaimEnd{Id: id}}}, complete)
+	_, err := c.Commands().ClaimEnd(ctx, &wire.ClaimEnd{Id: id})
 	if err == nil {
 		c.forgetClaim(id)
 	}
@@ -192,7 +192,7 @@ func (c *Client) SetInactive(ctx context.Context, inactive bool) error {
 
 // SetAudience sets the user's privacy rules. Nil rules keep their current value.
 func (c *Client) SetAudience(ctx context.Context, a Audience) error {
-	return c.call(ctx, &wire.Command{Method: &wire.Command_Audience{Audience: a.message()}}, complete)
+	return errOf(c.Commands().Audience(ctx, a.message()))
 }
 
 // Typing reports to a user or a room that this user has started or stopped typing. Kind is text (the default), audio or

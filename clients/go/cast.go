@@ -25,8 +25,7 @@ func (c *Client) Cast(ctx context.Context, m Cast) error {
 	if err != nil {
 		return fmt.Errorf("muster: invalid body: %w", err)
 	}
-	cmd := &wire.Command{Method: &wire.Command_Cast{Cast: &wire.Cast{Room: m.Room, To: m.To, Key: m.Key, Body: body}}}
-	return c.call(ctx, cmd, complete)
+	return errOf(c.Commands().Cast(ctx, &wire.Cast{Room: m.Room, To: m.To, Key: m.Key, Body: body}))
 }
 
 // toldCasts gives what was cast to the application.

@@ -30,11 +30,8 @@ func reactions(list []*wire.Reaction) (out []Reaction) {
 func (c *Client) React(
 	ctx context.Context, room string, offset uint64, key string, on bool,
 ) (all []Reaction, err error) {
-	c.input()
-	m := &wire.React{Room: room, Offset: offset, Key: key, End: !on}
-	cmd := &wire.Command{Method: &wire.Command_React{React: m}}
-	_, err = c.once(ctx, &m.ClientId, cmd, func(r *wire.Reply) { all = reactions(r.GetReact().GetReactions()) })
-	return all, err
+	r, err := c.userCommands().React(ctx, &wire.React{Room: room, Offset: offset, Key: key, End: !on})
+	return reactions(r.GetReactions()), err
 }
 
 // Piece is one chunk of a streamed message. Chunks can be skipped, but the final entry has the complete text.
@@ -72,8 +69,7 @@ func (c *Client) Grow(ctx context.Context, m RoomMessage) *Growing {
 func (g *Growing) send(ctx context.Context, c *Client, m *wire.Append) error {
 	for !m.End {
 		if m.Text, m.End = g.next(); m.Text != "" || m.End {
-			if err := c.persist(ctx, &wire.Command{Method: &wire.Command_Append{Append: m}},
-				func(*wire.Reply) {}); err != nil {
+			if _, err := c.Commands().Append(ctx, m); err != nil {
 				return err
 			}
 			m.At += uint64(len(m.Text))
@@ -164,13 +160,13 @@ func (c *Client) Reschedule(ctx context.Context, d Draft) error {
 		return fmt.Errorf("muster: invalid body: %w", err)
 	}
 	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Due: unixMs(d.Due), Body: text, Preview: d.Preview}
-	return c.change(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}})
+	return errOf(c.userCommands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}}))
 }
 
 // Unschedule cancels a scheduled message. It fails with UNKNOWN_TARGET if the message is no longer pending.
 func (c *Client) Unschedule(ctx context.Context, d Draft) error {
 	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Cancel: true}
-	return c.change(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}})
+	return errOf(c.userCommands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}}))
 }
 
 // unixMs is 0 for the zero time.

@@ -40,16 +40,8 @@ func contact(r *wire.ContactRow) Contact {
 
 // Contact performs one step of the contact handshake and returns the resulting relationship. It is idempotent.
 func (c *Client) Contact(ctx context.Context, user string, action ContactAction) (Contact, error) {
-	var row Contact
-	cmd := &wire.Command{Method: &wire.Command_Contact{Contact: &wire.Contact{User: user, Action: string(action)}}}
-	err := c.call(ctx, cmd, func(r *wire.Reply) bool {
-		row = contact(r.GetContact().GetContact())
-		return true
-	})
-	if err != nil {
-		return Contact{}, err
-	}
-	return row, nil
+	r, err := c.Commands().Contact(ctx, &wire.Contact{User: user, Action: string(action)})
+	return contact(r.GetContact()), err
 }
 
 // Contacts lists all contacts, pending requests and blocks, sorted by user ID. Options.OnContact reports changes only
@@ -57,12 +49,7 @@ func (c *Client) Contact(ctx context.Context, user string, action ContactAction)
 func (c *Client) Contacts(ctx context.Context) ([]Contact, error) {
 	var all []Contact
 	for after := ""; ; after = all[len(all)-1].User {
-		var page *wire.ContactsReply
-		cmd := &wire.Command{Method: &wire.Command_Contacts{Contacts: &wire.Contacts{After: after}}}
-		err := c.call(ctx, cmd, func(r *wire.Reply) bool {
-			page = r.GetContacts()
-			return true
-		})
+		page, err := c.Commands().Contacts(ctx, &wire.Contacts{After: after})
 		if err != nil {
 			return nil, err
 		}
@@ -94,7 +81,7 @@ func (c *Client) block(ctx context.Context, users []string, change func([]string
 	for len(users) > 0 {
 		part := users[:min(len(users), wire.MaxBlock)]
 		users = users[len(part):]
-		err := c.call(ctx, &wire.Command{Method: &wire.Command_Block{Block: change(part)}}, complete)
+		_, err := c.Commands().Block(ctx, change(part))
 		if e := (*Error)(nil); errors.As(err, &e) && len(e.Users) > 0 {
 			if over != nil {
 				e.Users = append(over.Users, e.Users...)
@@ -114,13 +101,13 @@ func (c *Client) block(ctx context.Context, users []string, change func([]string
 // days, and 0 means 7 days.
 func (c *Client) NotifyWhen(ctx context.Context, user string, ttl time.Duration) error {
 	m := &wire.NotifyWhen{User: user, TtlMs: uint64(max(ttl, 0).Milliseconds())}
-	return c.call(ctx, &wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: m}}, complete)
+	return errOf(c.Commands().NotifyWhen(ctx, m))
 }
 
 // EndNotifyWhen cancels a NotifyWhen request.
 func (c *Client) EndNotifyWhen(ctx context.Context, user string) error {
 	m := &wire.NotifyWhen{User: user, End: true}
-	return c.call(ctx, &wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: m}}, complete)
+	return errOf(c.Commands().NotifyWhen(ctx, m))
 }
 
 // RegisterPush registers this device's push token, of up to 4 KiB. provider is fcm, apns, webpush or your own name of
@@ -137,5 +124,5 @@ func (c *Client) ForgetDevice(ctx context.Context) error {
 	if c.outbox != nil {
 		c.outbox.ack() // what only this device has is done with
 	}
-	return c.call(ctx, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{Forget: true}}}, complete)
+	return errOf(c.Commands().Device(ctx, &wire.Device{Forget: true}))
 }

@@ -10,6 +10,7 @@ func copyClaimOf(to *wire.Claim, from *wire.Status) {
 	to.Text = from.GetText()
 	to.Emoji = from.GetEmoji()
 	to.TtlMs = from.GetTtlMs()
+	to.ClientId = from.GetClientId()
 }
 
 func copySetAgain(to *wire.Claim, from *wire.Claim) {
@@ -20,6 +21,7 @@ func copySetAgain(to *wire.Claim, from *wire.Claim) {
 	to.Emoji = from.GetEmoji()
 	to.Activity = from.GetActivity()
 	to.Priority = from.Priority
+	to.ClientId = from.GetClientId()
 }
 
 func copyPresence(to *Presence, from *wire.Presence) {

@@ -27,6 +27,9 @@
 // A [Lobby] is a persistent room with seats. [Client.CreateLobby] and [Client.JoinLobby] return one that stays up to
 // date for as long as the user has a seat.
 //
+// [Client.Commands] has a method for every command that does not manage the session, including those that have no
+// method of Client.
+//
 // A Client stops on [Client.Bye], [Client.Close] or a permanent error. [Client.Done] is then closed, and [Client.Err]
 // returns the reason. All methods are safe for concurrent use.
 //
@@ -34,7 +37,8 @@
 //
 //	client.go, options.go              Dial and the Client's lifecycle
 //	session.go, connect.go, socket.go  reconnecting; restoring state; one socket
-//	calls.go, contacts.go, publish.go  commands
+//	commands.go                        the generated method of each command, and how it is retried
+//	calls.go, contacts.go, publish.go  presence, contacts and publishing
 //	view.go, room.go, outbox.go        incoming presence, occupants and outbox entries
 //	presence.go, errors.go             presence types; errors
 //	lasting.go, window.go, cast.go     persistent rooms: creating, listing occupants, casts

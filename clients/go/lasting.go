@@ -28,13 +28,8 @@ func (c *Client) CreateRoom(ctx context.Context, r NewRoom) (string, error) {
 	if slow := uint64(max(r.SlowMode, 0).Milliseconds()); slow > 0 {
 		settings.SlowMs = &slow
 	}
-	m, room := &wire.RoomCreate{Kind: r.Kind, Members: r.Members, Settings: settings}, ""
-	_, err := c.once(ctx, &m.ClientId, &wire.Command{
-		Method: &wire.Command_RoomCreate{RoomCreate: m},
-	}, func(r *wire.Reply) {
-		room = r.GetRoomCreate().GetRoom()
-	})
-	return room, err
+	state, err := c.Commands().RoomCreate(ctx, &wire.RoomCreate{Kind: r.Kind, Members: r.Members, Settings: settings})
+	return state.GetRoom(), err
 }
 
 // Edit replaces the body of one of this user's messages. Subscribers receive an entry whose Edits field is offset.
@@ -43,16 +38,12 @@ func (c *Client) Edit(ctx context.Context, room string, offset uint64, body any)
 	if err != nil {
 		return fmt.Errorf("muster: invalid body: %w", err)
 	}
-	c.input()
-	m := &wire.Edit{Room: room, Offset: offset, Body: text}
-	_, err = c.once(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Edit{Edit: m}}, func(*wire.Reply) {})
-	return err
+	return errOf(c.userCommands().Edit(ctx, &wire.Edit{Room: room, Offset: offset, Body: text}))
 }
 
 // Delete deletes a message. Its author and the room's moderators can do this.
 func (c *Client) Delete(ctx context.Context, room string, offset uint64) error {
-	m := &wire.Delete{Room: room, Offset: offset}
-	return c.change(ctx, &wire.Command{Method: &wire.Command_Delete{Delete: m}})
+	return errOf(c.userCommands().Delete(ctx, &wire.Delete{Room: room, Offset: offset}))
 }
 
 // History iterates over a persistent room's log from newest to oldest, starting before the given offset, or at the
@@ -95,9 +86,7 @@ type (
 
 // GetRoom fetches a persistent room, with its settings and the parts of its document that this user can read.
 func (c *Client) GetRoom(ctx context.Context, room string) (state *RoomState, err error) {
-	cmd := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: room}}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) { state = r.GetRoomGet() })
-	return state, err
+	return c.Commands().RoomGet(ctx, &wire.RoomGet{Room: room})
 }
 
 // SetRoom updates a room's settings, and applies JSON merge patches to its document. With IfVer, it fails with CONFLICT
@@ -109,8 +98,5 @@ func (c *Client) SetRoom(ctx context.Context, m *RoomSet) (state *RoomState, err
 			return nil, fmt.Errorf("muster: invalid document: %s", why)
 		}
 	}
-	m = overlay(new(RoomSet), m)
-	cmd := &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}}
-	_, err = c.once(ctx, &m.ClientId, cmd, func(r *wire.Reply) { state = r.GetRoomSet() })
-	return state, err
+	return c.Commands().RoomSet(ctx, m)
 }

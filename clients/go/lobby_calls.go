@@ -18,34 +18,27 @@ type (
 
 // Move atomically changes the type of seats, for example to switch teams. A Move without User applies to this user.
 func (l *Lobby) Move(ctx context.Context, moves ...*Move) error {
-	return l.seat(ctx, &wire.LobbySeat{Room: l.id, Moves: moves})
+	return errOf(l.c.userCommands().LobbySeat(ctx, &wire.LobbySeat{Room: l.id, Moves: moves}))
 }
 
 // SetData applies JSON merge patches to this user's seat data.
 func (l *Lobby) SetData(ctx context.Context, data *MemberData) error {
-	return l.seat(ctx, &wire.LobbySeat{Room: l.id, Data: data})
-}
-
-func (l *Lobby) seat(ctx context.Context, m *wire.LobbySeat) error {
-	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbySeat{LobbySeat: m}})
+	return errOf(l.c.userCommands().LobbySeat(ctx, &wire.LobbySeat{Room: l.id, Data: data}))
 }
 
 // Reserve holds seats until the users join. It reserves all of the seats or none.
 func (l *Lobby) Reserve(ctx context.Context, r *Reservation) error {
-	m := overlay(&Reservation{Room: l.id}, r)
-	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyReserve{LobbyReserve: m}})
+	return errOf(l.c.userCommands().LobbyReserve(ctx, overlay(&Reservation{Room: l.id}, r)))
 }
 
 // Invite allows users to join, and sends an entry with the room ID to their outboxes.
 func (l *Lobby) Invite(ctx context.Context, i *Invitation) error {
-	m := overlay(&Invitation{Room: l.id}, i)
-	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyInvite{LobbyInvite: m}})
+	return errOf(l.c.userCommands().LobbyInvite(ctx, overlay(&Invitation{Room: l.id}, i)))
 }
 
 // Kick removes users from the lobby. Use Client.Ban to also prevent them from rejoining.
 func (l *Lobby) Kick(ctx context.Context, users ...string) error {
-	m := &wire.RoomRemove{Room: l.id, Users: users, Term: l.term()}
-	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
+	return errOf(l.c.userCommands().RoomRemove(ctx, &wire.RoomRemove{Room: l.id, Users: users, Term: l.term()}))
 }
 
 // Set updates the lobby's settings and document. Either can be nil. For a conditional update, use Client.SetRoom.

@@ -16,8 +16,7 @@ type (
 
 // Ready sets whether this user is ready to play.
 func (l *Lobby) Ready(ctx context.Context, ready bool) error {
-	m := &wire.LobbyReady{Room: l.id, Ready: ready}
-	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyReady{LobbyReady: m}})
+	return errOf(l.c.userCommands().LobbyReady(ctx, &wire.LobbyReady{Room: l.id, Ready: ready}))
 }
 
 // Start begins the countdown, preceded by a ready check if too few players are ready. Only the owner can call it.
@@ -27,14 +26,13 @@ func (l *Lobby) Start(ctx context.Context) error { return l.start(ctx, false) }
 func (l *Lobby) Cancel(ctx context.Context) error { return l.start(ctx, true) }
 
 func (l *Lobby) start(ctx context.Context, cancel bool) error {
-	m := &wire.LobbyStart{Room: l.id, Cancel: cancel, Term: l.term()}
-	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyStart{LobbyStart: m}})
+	return errOf(l.c.userCommands().LobbyStart(ctx, &wire.LobbyStart{Room: l.id, Cancel: cancel, Term: l.term()}))
 }
 
 // SetOwner transfers ownership to user and sets the owner's successors. An empty user or list is left unchanged.
 func (l *Lobby) SetOwner(ctx context.Context, user string, successors ...string) error {
 	m := &wire.LobbyOwner{Room: l.id, User: user, Successors: successors, Term: l.term()}
-	return l.c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_LobbyOwner{LobbyOwner: m}})
+	return errOf(l.c.userCommands().LobbyOwner(ctx, m))
 }
 
 // Launch blocks until the game is running, and returns its address and a new join token.
@@ -42,9 +40,7 @@ func (l *Lobby) Launch(ctx context.Context) (token *JoinToken, err error) {
 	if _, err := l.Await(ctx, func(s LobbyState) bool { return s.Lobby.GetPhase() == wire.PhaseInGame }); err != nil {
 		return nil, err
 	}
-	cmd := &wire.Command{Method: &wire.Command_LobbyToken{LobbyToken: &wire.LobbyToken{Room: l.id}}}
-	err = l.c.persist(ctx, cmd, func(r *wire.Reply) { token = r.GetLobbyToken() })
-	return token, err
+	return l.c.Commands().LobbyToken(ctx, &wire.LobbyToken{Room: l.id})
 }
 
 // FollowLobby subscribes to a lobby without joining it. A game server calls it after dialing with the launch's
@@ -65,9 +61,8 @@ func (c *Client) FollowLobby(ctx context.Context, room string) (*Lobby, error) {
 // the game runs.
 func (l *Lobby) Serve(ctx context.Context, g *Game) error {
 	m := overlay(&Game{Room: l.id, Launch: l.State().Lobby.GetLaunch()}, g)
-	var now *RoomState
-	cmd := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: m}}
-	if _, err := l.c.once(ctx, &m.ClientId, cmd, func(r *wire.Reply) { now = r.GetLobbyServer() }); err != nil {
+	now, err := l.c.Commands().LobbyServer(ctx, m)
+	if err != nil {
 		return err
 	}
 	l.c.mu.Lock()

@@ -79,10 +79,14 @@ func (c *Client) seat(
 	ctx context.Context, id *string, cmd *wire.Command, of func(*wire.Reply) *RoomState,
 ) (state *RoomState, entered *socket, err error) {
 	c.input()
-	if entered, err = c.live(ctx); err == nil {
-		_, err = c.once(ctx, id, cmd, func(r *wire.Reply) { state = overlay(new(RoomState), of(r)) })
+	if entered, err = c.live(ctx); err != nil {
+		return nil, entered, err
 	}
-	return state, entered, err
+	r, err := c.Commands().sendWithID(ctx, id, cmd)
+	if err != nil {
+		return nil, entered, err
+	}
+	return overlay(new(RoomState), of(r)), entered, nil
 }
 
 // listen shows hear each push, until stop is called. It is called with c.mu held, and must not wait.

@@ -23,8 +23,7 @@ func listCommand(m *LobbyQuery) *wire.Command {
 
 // ListLobbies fetches one page of the listed lobbies of a kind. For the next page, pass the page's Next as After.
 func (c *Client) ListLobbies(ctx context.Context, q *LobbyQuery) (page *LobbyPage, err error) {
-	err = c.persist(ctx, listCommand(q), func(r *wire.Reply) { page = r.GetLobbyList() })
-	return page, err
+	return c.Commands().LobbyList(ctx, q)
 }
 
 // WatchLobbies yields the first page, then again whenever it changes, at most once a second and across reconnects. A

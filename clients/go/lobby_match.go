@@ -18,22 +18,17 @@ type (
 
 // Mine lists the user's seats in lobbies of an exclusive group, and their tickets. Call it at startup to rejoin.
 func (c *Client) Mine(ctx context.Context) (mine *Mine, err error) {
-	cmd := &wire.Command{Method: &wire.Command_LobbyMine{LobbyMine: &wire.LobbyMine{}}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) { mine = r.GetLobbyMine() })
-	return mine, err
+	return c.Commands().LobbyMine(ctx, &wire.LobbyMine{})
 }
 
 // Queue starts matchmaking in a pool for this user, or for a party that they own. Each queued user then calls Match.
 func (c *Client) Queue(ctx context.Context, m *NewTicket) (ticket *Ticket, err error) {
-	c.input()
-	cmd := &wire.Command{Method: &wire.Command_QueueJoin{QueueJoin: m}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) { ticket = r.GetQueueJoin() })
-	return ticket, err
+	return c.userCommands().QueueJoin(ctx, m)
 }
 
 // LeaveQueue cancels this user's ticket in a pool, for everyone on the ticket.
 func (c *Client) LeaveQueue(ctx context.Context, pool string) error {
-	return c.change(ctx, &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: &wire.QueueLeave{Pool: pool}}})
+	return errOf(c.userCommands().QueueLeave(ctx, &wire.QueueLeave{Pool: pool}))
 }
 
 // NoMatch is the error for a ticket that ended without a match.

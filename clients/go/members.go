@@ -21,15 +21,13 @@ type RoomMember struct {
 // JoinRoom makes this user a member of a room, or requests membership if the room requires approval. To become an
 // occupant, call EnterRoom.
 func (c *Client) JoinRoom(ctx context.Context, room string) error {
-	m := &wire.RoomJoin{Room: room}
-	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
+	return errOf(c.userCommands().RoomJoin(ctx, &wire.RoomJoin{Room: room}))
 }
 
 // QuitRoom ends this user's membership. If they own the room, the longest-serving moderator takes over, or else the
 // longest-serving member.
 func (c *Client) QuitRoom(ctx context.Context, room string) error {
-	m := &wire.RoomQuit{Room: room}
-	err := c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: m}})
+	_, err := c.userCommands().RoomQuit(ctx, &wire.RoomQuit{Room: room})
 	if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
 		return nil // it is none
 	}
@@ -38,20 +36,18 @@ func (c *Client) QuitRoom(ctx context.Context, room string) error {
 
 // EndRoom permanently deletes a room and its messages. Only the owner can call it.
 func (c *Client) EndRoom(ctx context.Context, room string) error {
-	return c.change(ctx, &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{Room: room}}})
+	return errOf(c.userCommands().RoomEnd(ctx, &wire.RoomEnd{Room: room}))
 }
 
 // AddMembers adds up to 1,000 users to a room, or changes their role to member, moderator or owner. With an empty role,
 // new users become members and existing members keep their role.
 func (c *Client) AddMembers(ctx context.Context, room, role string, users ...string) error {
-	m := &wire.RoomAdd{Room: room, Role: role, Users: users}
-	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}})
+	return errOf(c.userCommands().RoomAdd(ctx, &wire.RoomAdd{Room: room, Role: role, Users: users}))
 }
 
 // RemoveMembers removes up to 1,000 users from a room.
 func (c *Client) RemoveMembers(ctx context.Context, room string, users ...string) error {
-	m := &wire.RoomRemove{Room: room, Users: users}
-	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
+	return errOf(c.userCommands().RoomRemove(ctx, &wire.RoomRemove{Room: room, Users: users}))
 }
 
 // Ban removes users from a room and prevents them from joining until the given time, or forever if it is zero. It also
@@ -61,26 +57,12 @@ func (c *Client) Ban(ctx context.Context, room string, until time.Time, users ..
 	if !until.IsZero() {
 		m.Until = uint64(max(until.UnixMilli(), 1))
 	}
-	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
+	return errOf(c.userCommands().RoomRemove(ctx, m))
 }
 
 // MuteMembers prevents members from sending until the given time. The zero time unmutes them.
 func (c *Client) MuteMembers(ctx context.Context, room string, until time.Time, users ...string) error {
-	m := &wire.RoomMute{Room: room, Users: users, Until: unixMs(until)}
-	return c.changeOnce(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
-}
-
-// change sends a command that changes nothing when it comes again, until its outcome is known.
-func (c *Client) change(ctx context.Context, cmd *wire.Command) error {
-	c.input()
-	return c.persist(ctx, cmd, func(*wire.Reply) {})
-}
-
-// changeOnce is change for one that must not come again after a later one.
-func (c *Client) changeOnce(ctx context.Context, id *string, cmd *wire.Command) error {
-	c.input()
-	_, err := c.once(ctx, id, cmd, func(*wire.Reply) {})
-	return err
+	return errOf(c.userCommands().RoomMute(ctx, &wire.RoomMute{Room: room, Users: users, Until: unixMs(until)}))
 }
 
 // Members iterates over a room's members, sorted by user ID. Pages are fetched on demand, and an error ends the
@@ -98,18 +80,17 @@ func (c *Client) Asking(ctx context.Context, room string) iter.Seq2[RoomMember, 
 func (c *Client) members(ctx context.Context, room string, asking bool) iter.Seq2[RoomMember, error] {
 	return func(yield func(RoomMember, error) bool) {
 		for m := (&wire.RoomMembers{Room: room, Limit: wire.MaxMembersPage, Asking: asking}); ; {
-			var page *wire.RoomMembersReply
-			cmd := &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}}
-			if err := c.persist(ctx, cmd, func(r *wire.Reply) { page = r.GetRoomMembers() }); err != nil {
+			r, err := c.Commands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}})
+			if err != nil {
 				yield(RoomMember{}, err)
 				return
 			}
-			for _, v := range page.GetMembers() {
+			for _, v := range r.GetRoomMembers().GetMembers() {
 				if !yield(RoomMember{v.User, v.Role, v.Since, instant(v.MutedUntil)}, nil) {
 					return
 				}
 			}
-			if m.After = page.GetNext(); m.After == "" {
+			if m.After = r.GetRoomMembers().GetNext(); m.After == "" {
 				return
 			}
 		}

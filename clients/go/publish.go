@@ -55,35 +55,17 @@ func (c *Client) Publish(ctx context.Context, user string, m Message) (Receipt, 
 	if m.AnyDevice {
 		p.AckMode = "any_device"
 	}
-	var at time.Time
-	m.ID, err = c.once(ctx, &p.ClientId, &wire.Command{Method: &wire.Command_Publish{Publish: p}}, func(r *wire.Reply) {
-		at = instant(r.GetPublish().GetAt())
-	})
-	return Receipt{ID: m.ID, At: at}, err
+	r, err := c.Commands().sendWithID(ctx, &p.ClientId, &wire.Command{Method: &wire.Command_Publish{Publish: p}})
+	return Receipt{ID: p.ClientId, At: instant(r.GetPublish().GetAt())}, err
 }
 
-// once sends a command under one client id, which is made with the server's time if there is none, until its outcome is known.
-func (c *Client) once(ctx context.Context, id *string, cmd *wire.Command, done func(*wire.Reply)) (string, error) {
-	if _, err := c.live(ctx); err != nil {
-		return *id, err
-	}
-	if *id == "" {
-		*id = newID(c.serverTime())
-	}
-	err := c.persist(ctx, cmd, done)
-	return *id, err
-}
-
-// persist sends a command, which may safely come twice, again and again until its outcome is known.
+// persist is Commands.sendIdempotent with a callback, which runs only on success.
 func (c *Client) persist(ctx context.Context, cmd *wire.Command, done func(*wire.Reply)) error {
-	return c.retry(ctx, func(ctx context.Context) error {
-		var reply *wire.Reply
-		err := c.call(ctx, cmd, func(r *wire.Reply) bool { reply = r; return true })
-		if err == nil { // else reply may yet be written
-			done(reply)
-		}
-		return err
-	})
+	reply, err := c.Commands().sendIdempotent(ctx, cmd)
+	if err == nil {
+		done(reply)
+	}
+	return err
 }
 
 // retry makes one attempt after the other, each of which may span several sockets, until the outcome is known.

@@ -17,7 +17,7 @@
 //	push.ts                            the browser's subscription to Web Push
 //	pace.ts, retry.ts                  the server's rate; back-off
 //	react/index.ts                     the hooks, an entry of their own: docs/reference/react.md
-//	wire.ts, commands.ts               the schema and its retry rules, written by make proto
+//	wire.ts, commands.ts               the types and methods of the protocol, written by make proto
 package js
 
 import _ "embed"

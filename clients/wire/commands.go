@@ -11,12 +11,13 @@ import (
 
 // methods indexes the methods of Command by the names that clients send.
 type methods struct {
-	names []string // in the order of the schema
-	specs map[string]*CommandSpec
+	names       []string // in the order of the schema
+	specs       map[string]*CommandSpec
+	byOperation map[string]*CommandSpec // by the IDs of the HTTP operations
 }
 
 var declared = sync.OnceValue(func() methods {
-	all := methods{specs: map[string]*CommandSpec{}}
+	all := methods{specs: map[string]*CommandSpec{}, byOperation: map[string]*CommandSpec{}}
 	c := new(Command)
 	fields := c.ProtoReflect().Descriptor().Oneofs().ByName("method").Fields()
 	for i := range fields.Len() {
@@ -24,6 +25,9 @@ var declared = sync.OnceValue(func() methods {
 		c.ProtoReflect().Set(field, c.ProtoReflect().NewField(field))
 		all.names = append(all.names, c.Name())
 		all.specs[c.Name()] = proto.GetExtension(field.Options(), E_Spec).(*CommandSpec)
+		for _, route := range proto.GetExtension(field.Options(), E_Http).([]*Route) {
+			all.byOperation[route.Id] = all.specs[c.Name()]
+		}
 	}
 	return all
 })
@@ -34,6 +38,12 @@ func Methods() []string { return slices.Clone(declared().names) }
 // SpecOf returns the declaration of a method, which callers must not modify. For an unknown method it returns nil,
 // whose getters report no owner and no permission.
 func SpecOf(method string) *CommandSpec { return declared().specs[method] }
+
+// SpecOfOperation returns the declaration of the command that an HTTP operation sends, or nil if it sends none.
+func SpecOfOperation(id string) *CommandSpec { return declared().byOperation[id] }
+
+// Deduplicates reports whether the owner of a command applies it only once for each client_id.
+func (x *CommandSpec) Deduplicates() bool { return x.GetWrites() && !x.GetIgnoresClientId() }
 
 // EmptyReply returns a reply to a method that has no field set.
 func EmptyReply(method string) *Reply {

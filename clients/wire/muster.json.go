@@ -1679,6 +1679,7 @@ func (x *Status) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"text":`, x.Text)
 	b = putString(b, start, `"emoji":`, x.Emoji)
 	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -1694,6 +1695,8 @@ func (x *Status) decodeJSON(d *jx.Decoder) error {
 			f.str(2, "emoji", &x.Emoji)
 		case "ttl_ms":
 			number(&f, 3, "ttl_ms", &x.TtlMs)
+		case "client_id":
+			f.str(4, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -1716,6 +1719,7 @@ func (x *Claim) AppendJSON(b []byte) []byte {
 	b = putRaw(b, start, `"activity":`, x.Activity)
 	b = putOptional(b, start, `"priority":`, x.Priority)
 	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -1739,6 +1743,8 @@ func (x *Claim) decodeJSON(d *jx.Decoder) error {
 			optional(&f, 6, "priority", &x.Priority)
 		case "ttl_ms":
 			number(&f, 7, "ttl_ms", &x.TtlMs)
+		case "client_id":
+			f.str(8, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -1754,6 +1760,7 @@ func (x *ClaimEnd) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putString(b, start, `"id":`, x.Id)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -1763,6 +1770,8 @@ func (x *ClaimEnd) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "id":
 			f.str(0, "id", &x.Id)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -1861,6 +1870,7 @@ func (x *Audience) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"receipts":`, x.Receipts)
 	b = putMessages(b, start, `"grant":`, x.Grant)
 	b = putMessage(b, start, `"add":`, x.Add)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -1910,6 +1920,8 @@ func (x *Audience) decodeJSON(d *jx.Decoder) error {
 				x.Add = v
 				f.end("add", v.decodeJSON(d))
 			}
+		case "client_id":
+			f.str(9, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -2970,6 +2982,7 @@ func (x *QueueJoin) AppendJSON(b []byte) []byte {
 	b = putRaw(b, start, `"regions":`, x.Regions)
 	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
 	b = putBool(b, start, `"switch":`, x.Switch)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -2989,6 +3002,8 @@ func (x *QueueJoin) decodeJSON(d *jx.Decoder) error {
 			number(&f, 4, "ttl_ms", &x.TtlMs)
 		case "switch":
 			f.boolean(5, "switch", &x.Switch)
+		case "client_id":
+			f.str(6, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -3004,6 +3019,7 @@ func (x *QueueLeave) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putString(b, start, `"pool":`, x.Pool)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -3013,6 +3029,8 @@ func (x *QueueLeave) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "pool":
 			f.str(0, "pool", &x.Pool)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -3089,6 +3107,7 @@ func (x *QueueClaim) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putString(b, start, `"pool":`, x.Pool)
 	b = putNumber(b, start, `"limit":`, x.Limit)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -3100,6 +3119,8 @@ func (x *QueueClaim) decodeJSON(d *jx.Decoder) error {
 			f.str(0, "pool", &x.Pool)
 		case "limit":
 			number(&f, 1, "limit", &x.Limit)
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -3148,6 +3169,7 @@ func (x *QueueCommit) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"claim":`, x.Claim)
 	b = putMessages(b, start, `"tickets":`, x.Tickets)
 	b = putString(b, start, `"region":`, x.Region)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -3163,6 +3185,8 @@ func (x *QueueCommit) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 2, "tickets", &x.Tickets)
 		case "region":
 			f.str(3, "region", &x.Region)
+		case "client_id":
+			f.str(4, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -3230,6 +3254,7 @@ func (x *QueueRelease) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putString(b, start, `"pool":`, x.Pool)
 	b = putNumber(b, start, `"claim":`, x.Claim)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -3241,6 +3266,8 @@ func (x *QueueRelease) decodeJSON(d *jx.Decoder) error {
 			f.str(0, "pool", &x.Pool)
 		case "claim":
 			number(&f, 1, "claim", &x.Claim)
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -3931,6 +3958,7 @@ func (x *RoomEnd) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -3940,6 +3968,8 @@ func (x *RoomEnd) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "room":
 			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -4179,6 +4209,7 @@ func (x *Delete) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"room":`, x.Room)
 	b = putNumber(b, start, `"offset":`, x.Offset)
 	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -4192,6 +4223,8 @@ func (x *Delete) decodeJSON(d *jx.Decoder) error {
 			number(&f, 1, "offset", &x.Offset)
 		case "user":
 			f.str(2, "user", &x.User)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -4398,6 +4431,7 @@ func (x *Append) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"text":`, x.Text)
 	b = putBool(b, start, `"end":`, x.End)
 	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -4417,6 +4451,8 @@ func (x *Append) decodeJSON(d *jx.Decoder) error {
 			f.boolean(4, "end", &x.End)
 		case "user":
 			f.str(5, "user", &x.User)
+		case "client_id":
+			f.str(6, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -4773,6 +4809,7 @@ func (x *Read) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"room":`, x.Room)
 	b = putNumber(b, start, `"offset":`, x.Offset)
 	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -4786,6 +4823,8 @@ func (x *Read) decodeJSON(d *jx.Decoder) error {
 			number(&f, 1, "offset", &x.Offset)
 		case "user":
 			f.str(2, "user", &x.User)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -4961,6 +5000,7 @@ func (x *ConversationSet) AppendJSON(b []byte) []byte {
 	b = putChoice(b, start, `"hidden":`, x.Hidden)
 	b = putChoice(b, start, `"marked":`, x.Marked)
 	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -4978,6 +5018,8 @@ func (x *ConversationSet) decodeJSON(d *jx.Decoder) error {
 			f.choice(3, "marked", &x.Marked)
 		case "user":
 			f.str(4, "user", &x.User)
+		case "client_id":
+			f.str(5, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -5228,6 +5270,7 @@ func (x *Contact) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putString(b, start, `"user":`, x.User)
 	b = putString(b, start, `"action":`, x.Action)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -5239,6 +5282,8 @@ func (x *Contact) decodeJSON(d *jx.Decoder) error {
 			f.str(0, "user", &x.User)
 		case "action":
 			f.str(1, "action", &x.Action)
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -5375,6 +5420,7 @@ func (x *Block) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putStrings(b, start, `"add":`, x.Add)
 	b = putStrings(b, start, `"remove":`, x.Remove)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -5386,6 +5432,8 @@ func (x *Block) decodeJSON(d *jx.Decoder) error {
 			f.strings(0, "add", &x.Add)
 		case "remove":
 			f.strings(1, "remove", &x.Remove)
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -5472,6 +5520,7 @@ func (x *Ack) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"outbox":`, x.Outbox)
 	b = putString(b, start, `"epoch":`, x.Epoch)
 	b = putMessages(b, start, `"rooms":`, x.Rooms)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -5485,6 +5534,8 @@ func (x *Ack) decodeJSON(d *jx.Decoder) error {
 			f.str(1, "epoch", &x.Epoch)
 		case "rooms":
 			messages(&f, 2, "rooms", &x.Rooms)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -5530,6 +5581,7 @@ func (x *NotifyWhen) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"state":`, x.State)
 	b = putNumber(b, start, `"ttl_ms":`, x.TtlMs)
 	b = putBool(b, start, `"end":`, x.End)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -5545,6 +5597,8 @@ func (x *NotifyWhen) decodeJSON(d *jx.Decoder) error {
 			number(&f, 2, "ttl_ms", &x.TtlMs)
 		case "end":
 			f.boolean(3, "end", &x.End)
+		case "client_id":
+			f.str(4, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -5562,6 +5616,7 @@ func (x *Device) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"provider":`, x.Provider)
 	b = putString(b, start, `"token":`, x.Token)
 	b = putBool(b, start, `"forget":`, x.Forget)
+	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
 }
 
@@ -5575,6 +5630,8 @@ func (x *Device) decodeJSON(d *jx.Decoder) error {
 			f.str(1, "token", &x.Token)
 		case "forget":
 			f.boolean(2, "forget", &x.Forget)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}

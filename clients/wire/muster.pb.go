@@ -385,13 +385,13 @@ func (CommandSpec_Permission) EnumDescriptor() ([]byte, []int) {
 	return file_clients_wire_muster_proto_rawDescGZIP(), []int{0, 1}
 }
 
-// Retry is how a client can repeat a command whose reply was lost.
+// Retry is what the SDKs do when the reply to a command is lost.
 type CommandSpec_Retry int32
 
 const (
-	CommandSpec_NO_RETRY   CommandSpec_Retry = 0 // the SDKs report the lost connection to the caller
-	CommandSpec_IDEMPOTENT CommandSpec_Retry = 1 // repeating the command has no further effect
-	CommandSpec_CLIENT_ID  CommandSpec_Retry = 2 // Muster recognizes a repeated command by its field `client_id`
+	CommandSpec_NO_RETRY   CommandSpec_Retry = 0 // leave it to the caller
+	CommandSpec_IDEMPOTENT CommandSpec_Retry = 1 // send the command again unchanged
+	CommandSpec_CLIENT_ID  CommandSpec_Retry = 2 // generate a `client_id` unless the caller set one, and send the command again with it
 )
 
 // Enum value maps for CommandSpec_Retry.
@@ -435,8 +435,58 @@ func (CommandSpec_Retry) EnumDescriptor() ([]byte, []int) {
 	return file_clients_wire_muster_proto_rawDescGZIP(), []int{0, 2}
 }
 
+// Body overrides the rule that a POST or PUT needs a body unless the path leaves no field other than `client_id`.
+type Route_Body int32
+
+const (
+	Route_BODY_UNSPECIFIED Route_Body = 0
+	Route_OPTIONAL         Route_Body = 1 // the body can be omitted
+	Route_NONE             Route_Body = 2 // the fields are query parameters
+)
+
+// Enum value maps for Route_Body.
+var (
+	Route_Body_name = map[int32]string{
+		0: "BODY_UNSPECIFIED",
+		1: "OPTIONAL",
+		2: "NONE",
+	}
+	Route_Body_value = map[string]int32{
+		"BODY_UNSPECIFIED": 0,
+		"OPTIONAL":         1,
+		"NONE":             2,
+	}
+)
+
+func (x Route_Body) Enum() *Route_Body {
+	p := new(Route_Body)
+	*p = x
+	return p
+}
+
+func (x Route_Body) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Route_Body) Descriptor() protoreflect.EnumDescriptor {
+	return file_clients_wire_muster_proto_enumTypes[7].Descriptor()
+}
+
+func (Route_Body) Type() protoreflect.EnumType {
+	return &file_clients_wire_muster_proto_enumTypes[7]
+}
+
+func (x Route_Body) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Route_Body.Descriptor instead.
+func (Route_Body) EnumDescriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 0}
+}
+
 // CommandSpec declares how Muster authorizes, routes and retries a command. It is never sent. Every command must set
-// owner, permission and writes, or `make proto` fails.
+// owner, permission and writes, and a command that writes must have the field `client_id`, or `make proto` fails.
 type CommandSpec struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Owner      CommandSpec_Owner      `protobuf:"varint,1,opt,name=owner,proto3,enum=muster.v1.CommandSpec_Owner" json:"owner,omitempty"`
@@ -444,8 +494,8 @@ type CommandSpec struct {
 	// The command changes stored data, other than the record of the session. Under load, such commands are shed first.
 	Writes *bool             `protobuf:"varint,3,opt,name=writes,proto3,oneof" json:"writes,omitempty"`
 	Retry  CommandSpec_Retry `protobuf:"varint,4,opt,name=retry,proto3,enum=muster.v1.CommandSpec_Retry" json:"retry,omitempty"`
-	// The ID of the HTTP API operation that does the same. Required unless the owner is EDGE.
-	Http string `protobuf:"bytes,5,opt,name=http,proto3" json:"http,omitempty"`
+	// The owner does not deduplicate the command by its `client_id`, because repeating it is harmless.
+	IgnoresClientId bool `protobuf:"varint,5,opt,name=ignores_client_id,json=ignoresClientId,proto3" json:"ignores_client_id,omitempty"`
 	// The owner is EDGE, but the command also works without a session. Commands of other owners always do.
 	Sessionless bool `protobuf:"varint,6,opt,name=sessionless,proto3" json:"sessionless,omitempty"`
 	// The command concerns only the caller's own state, so a token that is restricted by `only` may always send it.
@@ -512,11 +562,11 @@ func (x *CommandSpec) GetRetry() CommandSpec_Retry {
 	return CommandSpec_NO_RETRY
 }
 
-func (x *CommandSpec) GetHttp() string {
+func (x *CommandSpec) GetIgnoresClientId() bool {
 	if x != nil {
-		return x.Http
+		return x.IgnoresClientId
 	}
-	return ""
+	return false
 }
 
 func (x *CommandSpec) GetSessionless() bool {
@@ -531,6 +581,111 @@ func (x *CommandSpec) GetOwnUser() bool {
 		return x.OwnUser
 	}
 	return false
+}
+
+// Route declares an operation of the HTTP API. It is never sent.
+//
+// A placeholder in the path sets the command's field of the same name. The other fields are query parameters for GET
+// and DELETE, and form the JSON body otherwise. The operation acts as the user in `/v1/users/{id}`, or else as the user
+// in `?user=`, or else as your backend. The field `user` that selects a direct room is not available over HTTP.
+type Route struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`       // the OpenAPI operation ID, such as `add-members`, which also names the method of the backend SDKs
+	Route         string                 `protobuf:"bytes,2,opt,name=route,proto3" json:"route,omitempty"` // the method and path, such as `POST /v1/rooms/{room}/members`
+	Summary       string                 `protobuf:"bytes,3,opt,name=summary,proto3" json:"summary,omitempty"`
+	Description   string                 `protobuf:"bytes,4,opt,name=description,proto3" json:"description,omitempty"`
+	Tag           string                 `protobuf:"bytes,5,opt,name=tag,proto3" json:"tag,omitempty"` // the OpenAPI tag; by default it follows from the command's name and owner
+	Body          Route_Body             `protobuf:"varint,6,opt,name=body,proto3,enum=muster.v1.Route_Body" json:"body,omitempty"`
+	NewClientId   bool                   `protobuf:"varint,7,opt,name=new_client_id,json=newClientId,proto3" json:"new_client_id,omitempty"` // generate a `client_id` if the request has none, because the command requires one
+	Handler       string                 `protobuf:"bytes,8,opt,name=handler,proto3" json:"handler,omitempty"`                               // a hand-written method of api.API that serves the operation instead of a generated handler
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Route) Reset() {
+	*x = Route{}
+	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Route) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Route) ProtoMessage() {}
+
+func (x *Route) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Route.ProtoReflect.Descriptor instead.
+func (*Route) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Route) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Route) GetRoute() string {
+	if x != nil {
+		return x.Route
+	}
+	return ""
+}
+
+func (x *Route) GetSummary() string {
+	if x != nil {
+		return x.Summary
+	}
+	return ""
+}
+
+func (x *Route) GetDescription() string {
+	if x != nil {
+		return x.Description
+	}
+	return ""
+}
+
+func (x *Route) GetTag() string {
+	if x != nil {
+		return x.Tag
+	}
+	return ""
+}
+
+func (x *Route) GetBody() Route_Body {
+	if x != nil {
+		return x.Body
+	}
+	return Route_BODY_UNSPECIFIED
+}
+
+func (x *Route) GetNewClientId() bool {
+	if x != nil {
+		return x.NewClientId
+	}
+	return false
+}
+
+func (x *Route) GetHandler() string {
+	if x != nil {
+		return x.Handler
+	}
+	return ""
 }
 
 // Command is a request from a client. It holds exactly one method. An empty command, `{}`, answers the server's ping.
@@ -609,7 +764,7 @@ type Command struct {
 
 func (x *Command) Reset() {
 	*x = Command{}
-	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	mi := &file_clients_wire_muster_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -621,7 +776,7 @@ func (x *Command) String() string {
 func (*Command) ProtoMessage() {}
 
 func (x *Command) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	mi := &file_clients_wire_muster_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -634,7 +789,7 @@ func (x *Command) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Command.ProtoReflect.Descriptor instead.
 func (*Command) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Command) GetId() uint64 {
@@ -1663,7 +1818,7 @@ type Reply struct {
 
 func (x *Reply) Reset() {
 	*x = Reply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	mi := &file_clients_wire_muster_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1675,7 +1830,7 @@ func (x *Reply) String() string {
 func (*Reply) ProtoMessage() {}
 
 func (x *Reply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	mi := &file_clients_wire_muster_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1688,7 +1843,7 @@ func (x *Reply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reply.ProtoReflect.Descriptor instead.
 func (*Reply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Reply) GetId() uint64 {
@@ -2678,7 +2833,7 @@ type Empty struct {
 
 func (x *Empty) Reset() {
 	*x = Empty{}
-	mi := &file_clients_wire_muster_proto_msgTypes[3]
+	mi := &file_clients_wire_muster_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2690,7 +2845,7 @@ func (x *Empty) String() string {
 func (*Empty) ProtoMessage() {}
 
 func (x *Empty) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[3]
+	mi := &file_clients_wire_muster_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2703,7 +2858,7 @@ func (x *Empty) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Empty.ProtoReflect.Descriptor instead.
 func (*Empty) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{4}
 }
 
 // Error describes why a request failed. Codes and names are stable; the error reference lists them all.
@@ -2733,7 +2888,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_clients_wire_muster_proto_msgTypes[4]
+	mi := &file_clients_wire_muster_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2745,7 +2900,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[4]
+	mi := &file_clients_wire_muster_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2758,7 +2913,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{4}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Error) GetCode() uint32 {
@@ -2864,7 +3019,7 @@ type Connect struct {
 
 func (x *Connect) Reset() {
 	*x = Connect{}
-	mi := &file_clients_wire_muster_proto_msgTypes[5]
+	mi := &file_clients_wire_muster_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2876,7 +3031,7 @@ func (x *Connect) String() string {
 func (*Connect) ProtoMessage() {}
 
 func (x *Connect) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[5]
+	mi := &file_clients_wire_muster_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2889,7 +3044,7 @@ func (x *Connect) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Connect.ProtoReflect.Descriptor instead.
 func (*Connect) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{5}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Connect) GetToken() string {
@@ -3012,7 +3167,7 @@ type OutboxPosition struct {
 
 func (x *OutboxPosition) Reset() {
 	*x = OutboxPosition{}
-	mi := &file_clients_wire_muster_proto_msgTypes[6]
+	mi := &file_clients_wire_muster_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3024,7 +3179,7 @@ func (x *OutboxPosition) String() string {
 func (*OutboxPosition) ProtoMessage() {}
 
 func (x *OutboxPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[6]
+	mi := &file_clients_wire_muster_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3037,7 +3192,7 @@ func (x *OutboxPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPosition.ProtoReflect.Descriptor instead.
 func (*OutboxPosition) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{6}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *OutboxPosition) GetEpoch() string {
@@ -3097,7 +3252,7 @@ type ConnectReply struct {
 
 func (x *ConnectReply) Reset() {
 	*x = ConnectReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[7]
+	mi := &file_clients_wire_muster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3109,7 +3264,7 @@ func (x *ConnectReply) String() string {
 func (*ConnectReply) ProtoMessage() {}
 
 func (x *ConnectReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[7]
+	mi := &file_clients_wire_muster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3122,7 +3277,7 @@ func (x *ConnectReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectReply.ProtoReflect.Descriptor instead.
 func (*ConnectReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{7}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ConnectReply) GetSessionId() string {
@@ -3241,7 +3396,7 @@ type Refresh struct {
 
 func (x *Refresh) Reset() {
 	*x = Refresh{}
-	mi := &file_clients_wire_muster_proto_msgTypes[8]
+	mi := &file_clients_wire_muster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3253,7 +3408,7 @@ func (x *Refresh) String() string {
 func (*Refresh) ProtoMessage() {}
 
 func (x *Refresh) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[8]
+	mi := &file_clients_wire_muster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3266,7 +3421,7 @@ func (x *Refresh) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refresh.ProtoReflect.Descriptor instead.
 func (*Refresh) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{8}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Refresh) GetToken() string {
@@ -3287,7 +3442,7 @@ type RefreshReply struct {
 
 func (x *RefreshReply) Reset() {
 	*x = RefreshReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[9]
+	mi := &file_clients_wire_muster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3299,7 +3454,7 @@ func (x *RefreshReply) String() string {
 func (*RefreshReply) ProtoMessage() {}
 
 func (x *RefreshReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[9]
+	mi := &file_clients_wire_muster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3312,7 +3467,7 @@ func (x *RefreshReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefreshReply.ProtoReflect.Descriptor instead.
 func (*RefreshReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{9}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RefreshReply) GetExpAt() uint64 {
@@ -3331,7 +3486,7 @@ type Bye struct {
 
 func (x *Bye) Reset() {
 	*x = Bye{}
-	mi := &file_clients_wire_muster_proto_msgTypes[10]
+	mi := &file_clients_wire_muster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3343,7 +3498,7 @@ func (x *Bye) String() string {
 func (*Bye) ProtoMessage() {}
 
 func (x *Bye) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[10]
+	mi := &file_clients_wire_muster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3356,7 +3511,7 @@ func (x *Bye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bye.ProtoReflect.Descriptor instead.
 func (*Bye) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{10}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{11}
 }
 
 // Ping returns the server's current time. It also keeps proxies from closing an idle socket.
@@ -3368,7 +3523,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_clients_wire_muster_proto_msgTypes[11]
+	mi := &file_clients_wire_muster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3380,7 +3535,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[11]
+	mi := &file_clients_wire_muster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3393,7 +3548,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{11}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{12}
 }
 
 // PingReply holds the server's current time.
@@ -3407,7 +3562,7 @@ type PingReply struct {
 
 func (x *PingReply) Reset() {
 	*x = PingReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[12]
+	mi := &file_clients_wire_muster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3419,7 +3574,7 @@ func (x *PingReply) String() string {
 func (*PingReply) ProtoMessage() {}
 
 func (x *PingReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[12]
+	mi := &file_clients_wire_muster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3432,7 +3587,7 @@ func (x *PingReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PingReply.ProtoReflect.Descriptor instead.
 func (*PingReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{12}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PingReply) GetServerAt() uint64 {
@@ -3469,7 +3624,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_clients_wire_muster_proto_msgTypes[13]
+	mi := &file_clients_wire_muster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3481,7 +3636,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[13]
+	mi := &file_clients_wire_muster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3494,7 +3649,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{13}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Watch) GetAdd() []string {
@@ -3555,7 +3710,7 @@ type WatchReply struct {
 
 func (x *WatchReply) Reset() {
 	*x = WatchReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[14]
+	mi := &file_clients_wire_muster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3567,7 +3722,7 @@ func (x *WatchReply) String() string {
 func (*WatchReply) ProtoMessage() {}
 
 func (x *WatchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[14]
+	mi := &file_clients_wire_muster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3580,7 +3735,7 @@ func (x *WatchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchReply.ProtoReflect.Descriptor instead.
 func (*WatchReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{14}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WatchReply) GetPresences() []*Presence {
@@ -3615,7 +3770,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_clients_wire_muster_proto_msgTypes[15]
+	mi := &file_clients_wire_muster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3627,7 +3782,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[15]
+	mi := &file_clients_wire_muster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3640,7 +3795,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{15}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Query) GetUsers() []string {
@@ -3666,7 +3821,7 @@ type QueryReply struct {
 
 func (x *QueryReply) Reset() {
 	*x = QueryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[16]
+	mi := &file_clients_wire_muster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3678,7 +3833,7 @@ func (x *QueryReply) String() string {
 func (*QueryReply) ProtoMessage() {}
 
 func (x *QueryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[16]
+	mi := &file_clients_wire_muster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3691,7 +3846,7 @@ func (x *QueryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryReply.ProtoReflect.Descriptor instead.
 func (*QueryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{16}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *QueryReply) GetPresences() []*Presence {
@@ -3727,14 +3882,16 @@ type Status struct {
 	Emoji string `protobuf:"bytes,3,opt,name=emoji,proto3" json:"emoji,omitempty"`
 	// How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until
 	// it is changed. Not allowed with `invisible`.
-	TtlMs         uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	TtlMs uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_clients_wire_muster_proto_msgTypes[17]
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3746,7 +3903,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[17]
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3759,7 +3916,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{17}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Status) GetState() string {
@@ -3790,6 +3947,13 @@ func (x *Status) GetTtlMs() uint64 {
 	return 0
 }
 
+func (x *Status) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The
 // state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to
 // the newest claim.
@@ -3813,14 +3977,16 @@ type Claim struct {
 	Priority *uint32 `protobuf:"varint,7,opt,name=priority,proto3,oneof" json:"priority,omitempty"`
 	// How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time
 	// limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes.
-	TtlMs         uint64 `protobuf:"varint,8,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	TtlMs uint64 `protobuf:"varint,8,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,9,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3832,7 +3998,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3845,7 +4011,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Claim) GetId() string {
@@ -3904,18 +4070,27 @@ func (x *Claim) GetTtlMs() uint64 {
 	return 0
 }
 
+func (x *Claim) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // ClaimEnd removes a status claim. The claim with the next highest priority takes effect.
 type ClaimEnd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ID of the claim to remove.
-	Id            string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ClaimEnd) Reset() {
 	*x = ClaimEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3927,7 +4102,7 @@ func (x *ClaimEnd) String() string {
 func (*ClaimEnd) ProtoMessage() {}
 
 func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3940,12 +4115,19 @@ func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimEnd.ProtoReflect.Descriptor instead.
 func (*ClaimEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ClaimEnd) GetId() string {
 	if x != nil {
 		return x.Id
+	}
+	return ""
+}
+
+func (x *ClaimEnd) GetClientId() string {
+	if x != nil {
+		return x.ClientId
 	}
 	return ""
 }
@@ -3961,7 +4143,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3973,7 +4155,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3986,7 +4168,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Activity) GetAway() bool {
@@ -4008,7 +4190,7 @@ type ClientState struct {
 
 func (x *ClientState) Reset() {
 	*x = ClientState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4020,7 +4202,7 @@ func (x *ClientState) String() string {
 func (*ClientState) ProtoMessage() {}
 
 func (x *ClientState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4033,7 +4215,7 @@ func (x *ClientState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClientState.ProtoReflect.Descriptor instead.
 func (*ClientState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ClientState) GetInactive() bool {
@@ -4057,7 +4239,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4069,7 +4251,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4082,7 +4264,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Rule) GetRule() string {
@@ -4121,14 +4303,17 @@ type Audience struct {
 	// Temporary exceptions to the rules, each of which shows some fields to one user (directed presence).
 	Grant []*Grant `protobuf:"bytes,8,rep,name=grant,proto3" json:"grant,omitempty"`
 	// Who may add the user to persistent rooms.
-	Add           *Rule `protobuf:"bytes,9,opt,name=add,proto3" json:"add,omitempty"`
+	Add *Rule `protobuf:"bytes,9,opt,name=add,proto3" json:"add,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,10,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4140,7 +4325,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4153,7 +4338,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Audience) GetState() *Rule {
@@ -4219,6 +4404,13 @@ func (x *Audience) GetAdd() *Rule {
 	return nil
 }
 
+func (x *Audience) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // Grant shows some presence fields to one user for a limited time, regardless of the privacy rules.
 type Grant struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4235,7 +4427,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4247,7 +4439,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4260,7 +4452,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Grant) GetTo() string {
@@ -4301,7 +4493,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4313,7 +4505,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4326,7 +4518,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Typing) GetUser() string {
@@ -4376,7 +4568,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4388,7 +4580,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4401,7 +4593,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RoomEnter) GetRoom() string {
@@ -4457,7 +4649,7 @@ type RoomEnterReply struct {
 
 func (x *RoomEnterReply) Reset() {
 	*x = RoomEnterReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4469,7 +4661,7 @@ func (x *RoomEnterReply) String() string {
 func (*RoomEnterReply) ProtoMessage() {}
 
 func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4482,7 +4674,7 @@ func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnterReply.ProtoReflect.Descriptor instead.
 func (*RoomEnterReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RoomEnterReply) GetRoom() string {
@@ -4538,7 +4730,7 @@ type RoomLeave struct {
 
 func (x *RoomLeave) Reset() {
 	*x = RoomLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4550,7 +4742,7 @@ func (x *RoomLeave) String() string {
 func (*RoomLeave) ProtoMessage() {}
 
 func (x *RoomLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4563,7 +4755,7 @@ func (x *RoomLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeave.ProtoReflect.Descriptor instead.
 func (*RoomLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RoomLeave) GetRoom() string {
@@ -4588,7 +4780,7 @@ type RoomWindow struct {
 
 func (x *RoomWindow) Reset() {
 	*x = RoomWindow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4600,7 +4792,7 @@ func (x *RoomWindow) String() string {
 func (*RoomWindow) ProtoMessage() {}
 
 func (x *RoomWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4613,7 +4805,7 @@ func (x *RoomWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindow.ProtoReflect.Descriptor instead.
 func (*RoomWindow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RoomWindow) GetRoom() string {
@@ -4661,7 +4853,7 @@ type RoomWindowReply struct {
 
 func (x *RoomWindowReply) Reset() {
 	*x = RoomWindowReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4673,7 +4865,7 @@ func (x *RoomWindowReply) String() string {
 func (*RoomWindowReply) ProtoMessage() {}
 
 func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4686,7 +4878,7 @@ func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindowReply.ProtoReflect.Descriptor instead.
 func (*RoomWindowReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *RoomWindowReply) GetRoom() string {
@@ -4762,7 +4954,7 @@ type RoomCreate struct {
 
 func (x *RoomCreate) Reset() {
 	*x = RoomCreate{}
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4774,7 +4966,7 @@ func (x *RoomCreate) String() string {
 func (*RoomCreate) ProtoMessage() {}
 
 func (x *RoomCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4787,7 +4979,7 @@ func (x *RoomCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCreate.ProtoReflect.Descriptor instead.
 func (*RoomCreate) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RoomCreate) GetKind() string {
@@ -4864,7 +5056,7 @@ type RoomGet struct {
 
 func (x *RoomGet) Reset() {
 	*x = RoomGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4876,7 +5068,7 @@ func (x *RoomGet) String() string {
 func (*RoomGet) ProtoMessage() {}
 
 func (x *RoomGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4889,7 +5081,7 @@ func (x *RoomGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomGet.ProtoReflect.Descriptor instead.
 func (*RoomGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RoomGet) GetRoom() string {
@@ -4939,7 +5131,7 @@ type RoomState struct {
 
 func (x *RoomState) Reset() {
 	*x = RoomState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4951,7 +5143,7 @@ func (x *RoomState) String() string {
 func (*RoomState) ProtoMessage() {}
 
 func (x *RoomState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4964,7 +5156,7 @@ func (x *RoomState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomState.ProtoReflect.Descriptor instead.
 func (*RoomState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RoomState) GetRoom() string {
@@ -5089,7 +5281,7 @@ type RoomDocument struct {
 
 func (x *RoomDocument) Reset() {
 	*x = RoomDocument{}
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5101,7 +5293,7 @@ func (x *RoomDocument) String() string {
 func (*RoomDocument) ProtoMessage() {}
 
 func (x *RoomDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5114,7 +5306,7 @@ func (x *RoomDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomDocument.ProtoReflect.Descriptor instead.
 func (*RoomDocument) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RoomDocument) GetPublic() string {
@@ -5169,7 +5361,7 @@ type RoomSet struct {
 
 func (x *RoomSet) Reset() {
 	*x = RoomSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5181,7 +5373,7 @@ func (x *RoomSet) String() string {
 func (*RoomSet) ProtoMessage() {}
 
 func (x *RoomSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5194,7 +5386,7 @@ func (x *RoomSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSet.ProtoReflect.Descriptor instead.
 func (*RoomSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RoomSet) GetRoom() string {
@@ -5276,7 +5468,7 @@ type RoomSettings struct {
 
 func (x *RoomSettings) Reset() {
 	*x = RoomSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5288,7 +5480,7 @@ func (x *RoomSettings) String() string {
 func (*RoomSettings) ProtoMessage() {}
 
 func (x *RoomSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5301,7 +5493,7 @@ func (x *RoomSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSettings.ProtoReflect.Descriptor instead.
 func (*RoomSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RoomSettings) GetSend() string {
@@ -5449,7 +5641,7 @@ type LobbySettings struct {
 
 func (x *LobbySettings) Reset() {
 	*x = LobbySettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5461,7 +5653,7 @@ func (x *LobbySettings) String() string {
 func (*LobbySettings) ProtoMessage() {}
 
 func (x *LobbySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5474,7 +5666,7 @@ func (x *LobbySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySettings.ProtoReflect.Descriptor instead.
 func (*LobbySettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *LobbySettings) GetCapacity() uint32 {
@@ -5664,7 +5856,7 @@ type SeatType struct {
 
 func (x *SeatType) Reset() {
 	*x = SeatType{}
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5676,7 +5868,7 @@ func (x *SeatType) String() string {
 func (*SeatType) ProtoMessage() {}
 
 func (x *SeatType) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5689,7 +5881,7 @@ func (x *SeatType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatType.ProtoReflect.Descriptor instead.
 func (*SeatType) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SeatType) GetType() string {
@@ -5734,7 +5926,7 @@ type MemberData struct {
 
 func (x *MemberData) Reset() {
 	*x = MemberData{}
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5746,7 +5938,7 @@ func (x *MemberData) String() string {
 func (*MemberData) ProtoMessage() {}
 
 func (x *MemberData) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5759,7 +5951,7 @@ func (x *MemberData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberData.ProtoReflect.Descriptor instead.
 func (*MemberData) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *MemberData) GetPublic() string {
@@ -5798,7 +5990,7 @@ type LobbySeat struct {
 
 func (x *LobbySeat) Reset() {
 	*x = LobbySeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5810,7 +6002,7 @@ func (x *LobbySeat) String() string {
 func (*LobbySeat) ProtoMessage() {}
 
 func (x *LobbySeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5823,7 +6015,7 @@ func (x *LobbySeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySeat.ProtoReflect.Descriptor instead.
 func (*LobbySeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *LobbySeat) GetRoom() string {
@@ -5874,7 +6066,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5886,7 +6078,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5899,7 +6091,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Move) GetUser() string {
@@ -5939,7 +6131,7 @@ type LobbyReserve struct {
 
 func (x *LobbyReserve) Reset() {
 	*x = LobbyReserve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5951,7 +6143,7 @@ func (x *LobbyReserve) String() string {
 func (*LobbyReserve) ProtoMessage() {}
 
 func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5964,7 +6156,7 @@ func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReserve.ProtoReflect.Descriptor instead.
 func (*LobbyReserve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *LobbyReserve) GetRoom() string {
@@ -6037,7 +6229,7 @@ type LobbyInvite struct {
 
 func (x *LobbyInvite) Reset() {
 	*x = LobbyInvite{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6049,7 +6241,7 @@ func (x *LobbyInvite) String() string {
 func (*LobbyInvite) ProtoMessage() {}
 
 func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6062,7 +6254,7 @@ func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyInvite.ProtoReflect.Descriptor instead.
 func (*LobbyInvite) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *LobbyInvite) GetRoom() string {
@@ -6158,7 +6350,7 @@ type Lobby struct {
 
 func (x *Lobby) Reset() {
 	*x = Lobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6170,7 +6362,7 @@ func (x *Lobby) String() string {
 func (*Lobby) ProtoMessage() {}
 
 func (x *Lobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6183,7 +6375,7 @@ func (x *Lobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lobby.ProtoReflect.Descriptor instead.
 func (*Lobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Lobby) GetSeats() []*Seat {
@@ -6326,7 +6518,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6338,7 +6530,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6351,7 +6543,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Seat) GetUser() string {
@@ -6432,7 +6624,7 @@ type LobbyMatch struct {
 
 func (x *LobbyMatch) Reset() {
 	*x = LobbyMatch{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6444,7 +6636,7 @@ func (x *LobbyMatch) String() string {
 func (*LobbyMatch) ProtoMessage() {}
 
 func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6457,7 +6649,7 @@ func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMatch.ProtoReflect.Descriptor instead.
 func (*LobbyMatch) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *LobbyMatch) GetPool() string {
@@ -6490,7 +6682,7 @@ type LobbyMine struct {
 
 func (x *LobbyMine) Reset() {
 	*x = LobbyMine{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6502,7 +6694,7 @@ func (x *LobbyMine) String() string {
 func (*LobbyMine) ProtoMessage() {}
 
 func (x *LobbyMine) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6515,7 +6707,7 @@ func (x *LobbyMine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMine.ProtoReflect.Descriptor instead.
 func (*LobbyMine) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
 }
 
 // LobbyMineReply lists a user's lobby seats and matchmaking tickets.
@@ -6531,7 +6723,7 @@ type LobbyMineReply struct {
 
 func (x *LobbyMineReply) Reset() {
 	*x = LobbyMineReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6543,7 +6735,7 @@ func (x *LobbyMineReply) String() string {
 func (*LobbyMineReply) ProtoMessage() {}
 
 func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6556,7 +6748,7 @@ func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMineReply.ProtoReflect.Descriptor instead.
 func (*LobbyMineReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *LobbyMineReply) GetSeats() []*OwnSeat {
@@ -6586,7 +6778,7 @@ type OwnSeat struct {
 
 func (x *OwnSeat) Reset() {
 	*x = OwnSeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6598,7 +6790,7 @@ func (x *OwnSeat) String() string {
 func (*OwnSeat) ProtoMessage() {}
 
 func (x *OwnSeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6611,7 +6803,7 @@ func (x *OwnSeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnSeat.ProtoReflect.Descriptor instead.
 func (*OwnSeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *OwnSeat) GetRoom() string {
@@ -6647,14 +6839,17 @@ type QueueJoin struct {
 	TtlMs uint64 `protobuf:"varint,5,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	// If true, cancel the user's ticket in another pool of the same exclusive group. Otherwise such a ticket causes the
 	// error `ELSEWHERE`.
-	Switch        bool `protobuf:"varint,6,opt,name=switch,proto3" json:"switch,omitempty"`
+	Switch bool `protobuf:"varint,6,opt,name=switch,proto3" json:"switch,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,7,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueueJoin) Reset() {
 	*x = QueueJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6666,7 +6861,7 @@ func (x *QueueJoin) String() string {
 func (*QueueJoin) ProtoMessage() {}
 
 func (x *QueueJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6679,7 +6874,7 @@ func (x *QueueJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueJoin.ProtoReflect.Descriptor instead.
 func (*QueueJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *QueueJoin) GetPool() string {
@@ -6724,19 +6919,29 @@ func (x *QueueJoin) GetSwitch() bool {
 	return false
 }
 
+func (x *QueueJoin) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // QueueLeave cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this
 // declines the match.
 type QueueLeave struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The name of a matchmaking pool that is configured on the server.
-	Pool          string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueueLeave) Reset() {
 	*x = QueueLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6748,7 +6953,7 @@ func (x *QueueLeave) String() string {
 func (*QueueLeave) ProtoMessage() {}
 
 func (x *QueueLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6761,12 +6966,19 @@ func (x *QueueLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueLeave.ProtoReflect.Descriptor instead.
 func (*QueueLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *QueueLeave) GetPool() string {
 	if x != nil {
 		return x.Pool
+	}
+	return ""
+}
+
+func (x *QueueLeave) GetClientId() string {
+	if x != nil {
+		return x.ClientId
 	}
 	return ""
 }
@@ -6807,7 +7019,7 @@ type Ticket struct {
 
 func (x *Ticket) Reset() {
 	*x = Ticket{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6819,7 +7031,7 @@ func (x *Ticket) String() string {
 func (*Ticket) ProtoMessage() {}
 
 func (x *Ticket) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6832,7 +7044,7 @@ func (x *Ticket) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticket.ProtoReflect.Descriptor instead.
 func (*Ticket) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Ticket) GetId() uint64 {
@@ -6932,14 +7144,17 @@ type QueueClaim struct {
 	// The name of a matchmaking pool that is configured on the server.
 	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
 	// The maximum number of tickets to lease. At most 200; defaults to 100.
-	Limit         uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	Limit uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueueClaim) Reset() {
 	*x = QueueClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6951,7 +7166,7 @@ func (x *QueueClaim) String() string {
 func (*QueueClaim) ProtoMessage() {}
 
 func (x *QueueClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6964,7 +7179,7 @@ func (x *QueueClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaim.ProtoReflect.Descriptor instead.
 func (*QueueClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *QueueClaim) GetPool() string {
@@ -6979,6 +7194,13 @@ func (x *QueueClaim) GetLimit() uint32 {
 		return x.Limit
 	}
 	return 0
+}
+
+func (x *QueueClaim) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
 }
 
 // QueueClaimReply holds the tickets leased to your matchmaker.
@@ -6996,7 +7218,7 @@ type QueueClaimReply struct {
 
 func (x *QueueClaimReply) Reset() {
 	*x = QueueClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7008,7 +7230,7 @@ func (x *QueueClaimReply) String() string {
 func (*QueueClaimReply) ProtoMessage() {}
 
 func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7021,7 +7243,7 @@ func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaimReply.ProtoReflect.Descriptor instead.
 func (*QueueClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *QueueClaimReply) GetClaim() uint64 {
@@ -7055,14 +7277,16 @@ type QueueCommit struct {
 	// The tickets that form the match.
 	Tickets []*TicketPick `protobuf:"bytes,3,rep,name=tickets,proto3" json:"tickets,omitempty"`
 	// The region of the match, if any. It must be one of the pool's regions.
-	Region        string `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
+	Region string `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueueCommit) Reset() {
 	*x = QueueCommit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7074,7 +7298,7 @@ func (x *QueueCommit) String() string {
 func (*QueueCommit) ProtoMessage() {}
 
 func (x *QueueCommit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7087,7 +7311,7 @@ func (x *QueueCommit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommit.ProtoReflect.Descriptor instead.
 func (*QueueCommit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *QueueCommit) GetPool() string {
@@ -7118,6 +7342,13 @@ func (x *QueueCommit) GetRegion() string {
 	return ""
 }
 
+func (x *QueueCommit) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // TicketPick assigns a ticket to a match.
 type TicketPick struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7131,7 +7362,7 @@ type TicketPick struct {
 
 func (x *TicketPick) Reset() {
 	*x = TicketPick{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7143,7 +7374,7 @@ func (x *TicketPick) String() string {
 func (*TicketPick) ProtoMessage() {}
 
 func (x *TicketPick) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7156,7 +7387,7 @@ func (x *TicketPick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketPick.ProtoReflect.Descriptor instead.
 func (*TicketPick) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *TicketPick) GetId() uint64 {
@@ -7184,7 +7415,7 @@ type QueueCommitReply struct {
 
 func (x *QueueCommitReply) Reset() {
 	*x = QueueCommitReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7196,7 +7427,7 @@ func (x *QueueCommitReply) String() string {
 func (*QueueCommitReply) ProtoMessage() {}
 
 func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7209,7 +7440,7 @@ func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommitReply.ProtoReflect.Descriptor instead.
 func (*QueueCommitReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *QueueCommitReply) GetRoom() string {
@@ -7225,14 +7456,16 @@ type QueueRelease struct {
 	// The name of a matchmaking pool that is configured on the server.
 	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
 	// The lease ID that `queue.claim` returned.
-	Claim         uint64 `protobuf:"varint,2,opt,name=claim,proto3" json:"claim,omitempty"`
+	Claim uint64 `protobuf:"varint,2,opt,name=claim,proto3" json:"claim,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueueRelease) Reset() {
 	*x = QueueRelease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7244,7 +7477,7 @@ func (x *QueueRelease) String() string {
 func (*QueueRelease) ProtoMessage() {}
 
 func (x *QueueRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7257,7 +7490,7 @@ func (x *QueueRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRelease.ProtoReflect.Descriptor instead.
 func (*QueueRelease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *QueueRelease) GetPool() string {
@@ -7272,6 +7505,13 @@ func (x *QueueRelease) GetClaim() uint64 {
 		return x.Claim
 	}
 	return 0
+}
+
+func (x *QueueRelease) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
 }
 
 // RoomJoin makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also
@@ -7315,7 +7555,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7327,7 +7567,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7340,7 +7580,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -7446,7 +7686,7 @@ type QuickJoin struct {
 
 func (x *QuickJoin) Reset() {
 	*x = QuickJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7458,7 +7698,7 @@ func (x *QuickJoin) String() string {
 func (*QuickJoin) ProtoMessage() {}
 
 func (x *QuickJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7471,7 +7711,7 @@ func (x *QuickJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
 func (*QuickJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *QuickJoin) GetKind() string {
@@ -7515,7 +7755,7 @@ type NewLobby struct {
 
 func (x *NewLobby) Reset() {
 	*x = NewLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7527,7 +7767,7 @@ func (x *NewLobby) String() string {
 func (*NewLobby) ProtoMessage() {}
 
 func (x *NewLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7540,7 +7780,7 @@ func (x *NewLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
 func (*NewLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *NewLobby) GetSettings() *RoomSettings {
@@ -7590,7 +7830,7 @@ type LobbyList struct {
 
 func (x *LobbyList) Reset() {
 	*x = LobbyList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7602,7 +7842,7 @@ func (x *LobbyList) String() string {
 func (*LobbyList) ProtoMessage() {}
 
 func (x *LobbyList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7615,7 +7855,7 @@ func (x *LobbyList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
 func (*LobbyList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LobbyList) GetKind() string {
@@ -7705,7 +7945,7 @@ type LobbyFilter struct {
 
 func (x *LobbyFilter) Reset() {
 	*x = LobbyFilter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7717,7 +7957,7 @@ func (x *LobbyFilter) String() string {
 func (*LobbyFilter) ProtoMessage() {}
 
 func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7730,7 +7970,7 @@ func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
 func (*LobbyFilter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *LobbyFilter) GetKey() string {
@@ -7771,7 +8011,7 @@ type LobbyPage struct {
 
 func (x *LobbyPage) Reset() {
 	*x = LobbyPage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7783,7 +8023,7 @@ func (x *LobbyPage) String() string {
 func (*LobbyPage) ProtoMessage() {}
 
 func (x *LobbyPage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7796,7 +8036,7 @@ func (x *LobbyPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
 func (*LobbyPage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *LobbyPage) GetLobbies() []*ListedLobby {
@@ -7860,7 +8100,7 @@ type ListedLobby struct {
 
 func (x *ListedLobby) Reset() {
 	*x = ListedLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7872,7 +8112,7 @@ func (x *ListedLobby) String() string {
 func (*ListedLobby) ProtoMessage() {}
 
 func (x *ListedLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7885,7 +8125,7 @@ func (x *ListedLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
 func (*ListedLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ListedLobby) GetRoom() string {
@@ -7985,7 +8225,7 @@ type FreeSeats struct {
 
 func (x *FreeSeats) Reset() {
 	*x = FreeSeats{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7997,7 +8237,7 @@ func (x *FreeSeats) String() string {
 func (*FreeSeats) ProtoMessage() {}
 
 func (x *FreeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8010,7 +8250,7 @@ func (x *FreeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
 func (*FreeSeats) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *FreeSeats) GetType() string {
@@ -8043,7 +8283,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8055,7 +8295,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8068,7 +8308,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -8106,7 +8346,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8118,7 +8358,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8131,7 +8371,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -8186,7 +8426,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8198,7 +8438,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8211,7 +8451,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -8272,7 +8512,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8284,7 +8524,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8297,7 +8537,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -8340,7 +8580,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8352,7 +8592,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8365,7 +8605,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -8416,7 +8656,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8428,7 +8668,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8441,7 +8681,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -8505,7 +8745,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8517,7 +8757,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8530,7 +8770,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -8594,7 +8834,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8606,7 +8846,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8619,7 +8859,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -8655,7 +8895,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8667,7 +8907,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8680,7 +8920,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -8758,7 +8998,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8770,7 +9010,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8783,7 +9023,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -8820,14 +9060,16 @@ func (x *RoomMute) GetClientId() string {
 type RoomEnd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The room ID.
-	Room          string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8839,7 +9081,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8852,12 +9094,19 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *RoomEnd) GetRoom() string {
 	if x != nil {
 		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomEnd) GetClientId() string {
+	if x != nil {
+		return x.ClientId
 	}
 	return ""
 }
@@ -8881,7 +9130,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8893,7 +9142,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8906,7 +9155,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -8957,7 +9206,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8969,7 +9218,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8982,7 +9231,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -9018,7 +9267,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9030,7 +9279,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9043,7 +9292,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -9117,7 +9366,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9129,7 +9378,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9142,7 +9391,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Send) GetRoom() string {
@@ -9233,7 +9482,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9245,7 +9494,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9258,7 +9507,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -9312,7 +9561,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9324,7 +9573,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9337,7 +9586,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Edit) GetRoom() string {
@@ -9391,14 +9640,16 @@ type Delete struct {
 	// The offset of the message to delete.
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
-	User          string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9410,7 +9661,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9423,7 +9674,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Delete) GetRoom() string {
@@ -9443,6 +9694,13 @@ func (x *Delete) GetOffset() uint64 {
 func (x *Delete) GetUser() string {
 	if x != nil {
 		return x.User
+	}
+	return ""
+}
+
+func (x *Delete) GetClientId() string {
+	if x != nil {
+		return x.ClientId
 	}
 	return ""
 }
@@ -9469,7 +9727,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9481,7 +9739,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9494,7 +9752,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *React) GetRoom() string {
@@ -9554,7 +9812,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9566,7 +9824,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9579,7 +9837,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -9619,7 +9877,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9631,7 +9889,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9644,7 +9902,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Reaction) GetKey() string {
@@ -9684,7 +9942,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9696,7 +9954,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9709,7 +9967,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -9746,7 +10004,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9758,7 +10016,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9771,7 +10029,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -9804,7 +10062,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9816,7 +10074,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9829,7 +10087,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -9869,14 +10127,16 @@ type Append struct {
 	// If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk.
 	End bool `protobuf:"varint,5,opt,name=end,proto3" json:"end,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
-	User          string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
+	User string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,7,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9888,7 +10148,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9901,7 +10161,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Append) GetRoom() string {
@@ -9946,6 +10206,13 @@ func (x *Append) GetUser() string {
 	return ""
 }
 
+func (x *Append) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // AppendReply confirms that a chunk of a streamed message is stored.
 type AppendReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -9957,7 +10224,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9969,7 +10236,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9982,7 +10249,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -10010,7 +10277,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10022,7 +10289,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10035,7 +10302,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -10088,7 +10355,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10100,7 +10367,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10113,7 +10380,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -10169,7 +10436,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10181,7 +10448,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10194,7 +10461,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -10217,7 +10484,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10229,7 +10496,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10242,7 +10509,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -10280,7 +10547,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10292,7 +10559,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10305,7 +10572,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Cast) GetRoom() string {
@@ -10363,7 +10630,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10375,7 +10642,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10388,7 +10655,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -10449,7 +10716,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10461,7 +10728,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10474,7 +10741,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *History) GetRoom() string {
@@ -10532,7 +10799,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10544,7 +10811,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10557,7 +10824,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -10585,7 +10852,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10597,7 +10864,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10610,7 +10877,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -10633,7 +10900,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10645,7 +10912,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10658,7 +10925,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -10683,14 +10950,16 @@ type Read struct {
 	// The offset of the last entry that the user has seen.
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
-	User          string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10702,7 +10971,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10715,7 +10984,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Read) GetRoom() string {
@@ -10739,6 +11008,13 @@ func (x *Read) GetUser() string {
 	return ""
 }
 
+func (x *Read) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // Conversations lists the persistent rooms that the user is a member of, most recently active first.
 type Conversations struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -10753,7 +11029,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10765,7 +11041,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10778,7 +11054,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -10808,7 +11084,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10820,7 +11096,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10833,7 +11109,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -10892,7 +11168,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10904,7 +11180,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10917,7 +11193,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -11033,7 +11309,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11045,7 +11321,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11058,7 +11334,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -11094,14 +11370,17 @@ type ConversationSet struct {
 	// Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the conversation.
 	Marked *bool `protobuf:"varint,4,opt,name=marked,proto3,oneof" json:"marked,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
-	User          string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	User string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11113,7 +11392,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11126,7 +11405,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -11164,6 +11443,13 @@ func (x *ConversationSet) GetUser() string {
 	return ""
 }
 
+func (x *ConversationSet) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // HistoryReply is one page of a room's log. It holds all messages in a range of offsets, in order.
 type HistoryReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -11196,7 +11482,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11208,7 +11494,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11221,7 +11507,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -11366,7 +11652,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11378,7 +11664,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11391,7 +11677,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -11582,7 +11868,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11594,7 +11880,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11607,7 +11893,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -11644,7 +11930,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11656,7 +11942,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11669,7 +11955,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -11716,14 +12002,17 @@ type Contact struct {
 	// `subscribe` asks to see the other user. `approve` lets them see this user, and can be sent before they ask. `deny`
 	// rejects their request or withdraws an approval. `unsubscribe` stops seeing them. `remove` ends both directions and
 	// deletes the relationship.
-	Action        string `protobuf:"bytes,2,opt,name=action,proto3" json:"action,omitempty"`
+	Action string `protobuf:"bytes,2,opt,name=action,proto3" json:"action,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11735,7 +12024,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11748,7 +12037,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Contact) GetUser() string {
@@ -11765,6 +12054,13 @@ func (x *Contact) GetAction() string {
 	return ""
 }
 
+func (x *Contact) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // ContactReply holds the result of a `contact` command.
 type ContactReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -11776,7 +12072,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11788,7 +12084,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11801,7 +12097,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -11824,7 +12120,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11836,7 +12132,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11849,7 +12145,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -11879,7 +12175,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11891,7 +12187,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11904,7 +12200,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -11944,7 +12240,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11956,7 +12252,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11969,7 +12265,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -12021,14 +12317,17 @@ type Block struct {
 	// fit are blocked and the error lists the rest.
 	Add []string `protobuf:"bytes,1,rep,name=add,proto3" json:"add,omitempty"`
 	// The users to unblock.
-	Remove        []string `protobuf:"bytes,2,rep,name=remove,proto3" json:"remove,omitempty"`
+	Remove []string `protobuf:"bytes,2,rep,name=remove,proto3" json:"remove,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12040,7 +12339,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12053,7 +12352,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Block) GetAdd() []string {
@@ -12068,6 +12367,13 @@ func (x *Block) GetRemove() []string {
 		return x.Remove
 	}
 	return nil
+}
+
+func (x *Block) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
 }
 
 // Publish adds an entry to a user's outbox, where it waits until their devices receive it. The token's `caps` must
@@ -12099,7 +12405,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12111,7 +12417,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12124,7 +12430,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Publish) GetUser() string {
@@ -12189,7 +12495,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12201,7 +12507,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12214,7 +12520,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -12243,14 +12549,16 @@ type Ack struct {
 	Epoch string `protobuf:"bytes,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// Delivery receipts for up to 100 persistent rooms, instead of `outbox`. The other members see the acknowledged
 	// entries as delivered.
-	Rooms         []*RoomAck `protobuf:"bytes,3,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	Rooms []*RoomAck `protobuf:"bytes,3,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12262,7 +12570,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12275,7 +12583,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -12299,6 +12607,13 @@ func (x *Ack) GetRooms() []*RoomAck {
 	return nil
 }
 
+func (x *Ack) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // RoomAck is a delivery receipt: a device has received a room's entries up to an offset.
 type RoomAck struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -12312,7 +12627,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12324,7 +12639,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12337,7 +12652,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -12367,14 +12682,17 @@ type NotifyWhen struct {
 	// days).
 	TtlMs uint64 `protobuf:"varint,3,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	// If true, cancel the request instead.
-	End           bool `protobuf:"varint,4,opt,name=end,proto3" json:"end,omitempty"`
+	End bool `protobuf:"varint,4,opt,name=end,proto3" json:"end,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12386,7 +12704,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12399,7 +12717,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -12430,6 +12748,13 @@ func (x *NotifyWhen) GetEnd() bool {
 	return false
 }
 
+func (x *NotifyWhen) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // Device registers this device for push notifications, or unregisters it. The registration outlives the session.
 type Device struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -12438,14 +12763,17 @@ type Device struct {
 	// The device's token at the push service. At most 4 KiB. An empty token turns push notifications off.
 	Token string `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
 	// If true, unregister the device as an outbox reader, so that entries no longer wait for it.
-	Forget        bool `protobuf:"varint,3,opt,name=forget,proto3" json:"forget,omitempty"`
+	Forget bool `protobuf:"varint,3,opt,name=forget,proto3" json:"forget,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12457,7 +12785,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12470,7 +12798,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Device) GetProvider() string {
@@ -12494,6 +12822,13 @@ func (x *Device) GetForget() bool {
 	return false
 }
 
+func (x *Device) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // WebpushKey returns the public key that a browser needs to subscribe to Web Push. It fails with `NOT_AVAILABLE` if Web
 // Push is not enabled on the server.
 type WebpushKey struct {
@@ -12504,7 +12839,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12516,7 +12851,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12529,7 +12864,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -12543,7 +12878,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12555,7 +12890,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12568,7 +12903,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -12599,7 +12934,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12611,7 +12946,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12624,7 +12959,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -12678,7 +13013,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12690,7 +13025,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12703,7 +13038,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -12755,7 +13090,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12767,7 +13102,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12780,7 +13115,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -12864,7 +13199,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12876,7 +13211,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12889,7 +13224,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Occupant) GetUser() string {
@@ -12933,7 +13268,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12945,7 +13280,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12958,7 +13293,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -13013,7 +13348,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13025,7 +13360,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13038,7 +13373,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Presence) GetUser() string {
@@ -13156,7 +13491,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13168,7 +13503,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13181,7 +13516,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -13231,7 +13566,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13243,7 +13578,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13256,7 +13591,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -13323,7 +13658,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13335,7 +13670,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13348,7 +13683,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -13420,7 +13755,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13432,7 +13767,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13445,7 +13780,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -13478,7 +13813,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13490,7 +13825,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13503,7 +13838,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -13544,7 +13879,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13556,7 +13891,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13569,7 +13904,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -13611,7 +13946,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13623,7 +13958,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13636,7 +13971,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -13694,7 +14029,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13706,7 +14041,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13719,7 +14054,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -13880,6 +14215,30 @@ var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 		Tag:           "bytes,50003,opt,name=spec",
 		Filename:      "clients/wire/muster.proto",
 	},
+	{
+		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
+		ExtensionType: ([]*Route)(nil),
+		Field:         50004,
+		Name:          "muster.v1.http",
+		Tag:           "bytes,50004,rep,name=http",
+		Filename:      "clients/wire/muster.proto",
+	},
+	{
+		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
+		ExtensionType: (*bool)(nil),
+		Field:         50005,
+		Name:          "muster.v1.required",
+		Tag:           "varint,50005,opt,name=required",
+		Filename:      "clients/wire/muster.proto",
+	},
+	{
+		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
+		ExtensionType: (*string)(nil),
+		Field:         50006,
+		Name:          "muster.v1.values",
+		Tag:           "bytes,50006,opt,name=values",
+		Filename:      "clients/wire/muster.proto",
+	},
 }
 
 // Extension fields to descriptorpb.FieldOptions.
@@ -13896,21 +14255,33 @@ var (
 	//
 	// optional muster.v1.CommandSpec spec = 50003;
 	E_Spec = &file_clients_wire_muster_proto_extTypes[2]
+	// Declares an HTTP operation for a method of Command. A command needs at least one, unless its owner is EDGE.
+	//
+	// repeated muster.v1.Route http = 50004;
+	E_Http = &file_clients_wire_muster_proto_extTypes[3]
+	// The field is always present in JSON. It is required in the TypeScript types and in the OpenAPI document.
+	//
+	// optional bool required = 50005;
+	E_Required = &file_clients_wire_muster_proto_extTypes[4]
+	// The only values that this string can have, separated by spaces. They become a union type and an OpenAPI enum.
+	//
+	// optional string values = 50006;
+	E_Values = &file_clients_wire_muster_proto_extTypes[5]
 )
 
 var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xc9\x04\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xe1\x04\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
 	"permission\x18\x02 \x01(\x0e2!.muster.v1.CommandSpec.PermissionR\n" +
 	"permission\x12\x1b\n" +
 	"\x06writes\x18\x03 \x01(\bH\x00R\x06writes\x88\x01\x01\x122\n" +
-	"\x05retry\x18\x04 \x01(\x0e2\x1c.muster.v1.CommandSpec.RetryR\x05retry\x12\x12\n" +
-	"\x04http\x18\x05 \x01(\tR\x04http\x12 \n" +
+	"\x05retry\x18\x04 \x01(\x0e2\x1c.muster.v1.CommandSpec.RetryR\x05retry\x12*\n" +
+	"\x11ignores_client_id\x18\x05 \x01(\bR\x0fignoresClientId\x12 \n" +
 	"\vsessionless\x18\x06 \x01(\bR\vsessionless\x12\x19\n" +
 	"\bown_user\x18\a \x01(\bR\aownUser\"r\n" +
 	"\x05Owner\x12\x15\n" +
@@ -13936,7 +14307,20 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"IDEMPOTENT\x10\x01\x12\r\n" +
 	"\tCLIENT_ID\x10\x02B\t\n" +
-	"\a_writes\"\xa8$\n" +
+	"\a_writes\"\x9a\x02\n" +
+	"\x05Route\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
+	"\x05route\x18\x02 \x01(\tR\x05route\x12\x18\n" +
+	"\asummary\x18\x03 \x01(\tR\asummary\x12 \n" +
+	"\vdescription\x18\x04 \x01(\tR\vdescription\x12\x10\n" +
+	"\x03tag\x18\x05 \x01(\tR\x03tag\x12)\n" +
+	"\x04body\x18\x06 \x01(\x0e2\x15.muster.v1.Route.BodyR\x04body\x12\"\n" +
+	"\rnew_client_id\x18\a \x01(\bR\vnewClientId\x12\x18\n" +
+	"\ahandler\x18\b \x01(\tR\ahandler\"4\n" +
+	"\x04Body\x12\x14\n" +
+	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
+	"\bOPTIONAL\x10\x01\x12\b\n" +
+	"\x04NONE\x10\x02\"\xb4a\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12:\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\n" +
@@ -13946,16 +14330,24 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04ping\x18\x05 \x01(\v2\x0f.muster.v1.PingB\x0e\x9a\xb5\x18\n" +
 	"\b\x01\x10\x01\x18\x000\x018\x01H\x00R\x04ping\x124\n" +
 	"\x05watch\x18\x06 \x01(\v2\x10.muster.v1.WatchB\n" +
-	"\x9a\xb5\x18\x06\b\x01\x10\x02\x18\x00H\x00R\x05watch\x12@\n" +
-	"\x05query\x18\a \x01(\v2\x10.muster.v1.QueryB\x16\x9a\xb5\x18\x12\b\x01\x10\x02\x18\x00*\bpresence0\x01H\x00R\x05query\x12E\n" +
-	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\x18\x9a\xb5\x18\x14\b\x02\x10\x02\x18\x01*\n" +
-	"set-status8\x01H\x00R\x06status\x12A\n" +
-	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\x17\x9a\xb5\x18\x13\b\x02\x10\x02\x18\x01*\tset-claim8\x01H\x00R\x05claim\x12L\n" +
+	"\x9a\xb5\x18\x06\b\x01\x10\x02\x18\x00H\x00R\x05watch\x12\xbd\x02\n" +
+	"\x05query\x18\a \x01(\v2\x10.muster.v1.QueryB\x92\x02\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\x81\x02\n" +
+	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesH\x00R\x05query\x12\x80\x02\n" +
+	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\xd2\x01\x9a\xb5\x18\n" +
+	"\b\x02\x10\x02\x18\x01(\x018\x01\xa2\xb5\x18\xbf\x01\n" +
+	"\n" +
+	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"lSets the claim with the source manual. Any state other than invisible makes an invisible user visible again.B\tsetStatusH\x00R\x06status\x12\xa5\x03\n" +
+	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\xfa\x02\x9a\xb5\x18\n" +
+	"\b\x02\x10\x02\x18\x01(\x018\x01\xa2\xb5\x18\xe7\x02\n" +
+	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimH\x00R\x05claim\x12\x99\x01\n" +
 	"\tclaim_end\x18\n" +
-	" \x01(\v2\x13.muster.v1.ClaimEndB\x17\x9a\xb5\x18\x13\b\x02\x10\x02\x18\x01*\tend-claim8\x01H\x00R\tclaim.end\x12?\n" +
+	" \x01(\v2\x13.muster.v1.ClaimEndBd\x9a\xb5\x18\n" +
+	"\b\x02\x10\x02\x18\x01(\x018\x01\xa2\xb5\x18R\n" +
+	"\tend-claim\x12$DELETE /v1/users/{id}/claims/{claim}\x1a\x15Remove a status claimB\bendClaimH\x00R\tclaim.end\x12?\n" +
 	"\bactivity\x18\v \x01(\v2\x13.muster.v1.ActivityB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\bactivity\x12I\n" +
-	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\vclientState\x12M\n" +
-	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\x1a\x9a\xb5\x18\x16\b\x02\x10\x02\x18\x01*\fset-audience8\x01H\x00R\baudience\x127\n" +
+	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\vclientState\x12\xef\x01\n" +
+	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xbb\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x018\x01\xa2\xb5\x18\xaa\x01\n" +
+	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceH\x00R\baudience\x127\n" +
 	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\n" +
 	"\x9a\xb5\x18\x06\b\x01\x10\x02\x18\x00H\x00R\x06typing\x12B\n" +
 	"\n" +
@@ -13964,66 +14356,124 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"room.enter\x12D\n" +
 	"\n" +
 	"room_leave\x18\x10 \x01(\v2\x14.muster.v1.RoomLeaveB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\n" +
-	"room.leave\x12R\n" +
-	"\vroom_window\x18\x11 \x01(\v2\x15.muster.v1.RoomWindowB\x17\x9a\xb5\x18\x13\b\x01\x10\x02\x18\x00*\toccupants0\x01H\x00R\vroom.window\x12C\n" +
-	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\x13\x9a\xb5\x18\x0f\b\x02\x10\x02\x18\x01*\acontactH\x00R\acontact\x12G\n" +
-	"\bcontacts\x18\x13 \x01(\v2\x13.muster.v1.ContactsB\x14\x9a\xb5\x18\x10\b\x02\x10\x02\x18\x00*\bcontactsH\x00R\bcontacts\x12B\n" +
-	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\x18\x9a\xb5\x18\x14\b\x02\x10\x02\x18\x01*\n" +
-	"set-blocks8\x01H\x00R\x05block\x12G\n" +
-	"\apublish\x18\x15 \x01(\v2\x12.muster.v1.PublishB\x17\x9a\xb5\x18\x13\b\x01\x10\x04\x18\x01 \x02*\apublish0\x01H\x00R\apublish\x120\n" +
-	"\x03ack\x18\x16 \x01(\v2\x0e.muster.v1.AckB\f\x9a\xb5\x18\b\b\x01\x10\x01\x18\x010\x01H\x00R\x03ack\x12Q\n" +
-	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\x17\x9a\xb5\x18\x13\b\x02\x10\x02\x18\x01*\vnotify-whenH\x00R\n" +
-	"notifyWhen\x12A\n" +
-	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\x14\x9a\xb5\x18\x10\b\x02\x10\x02\x18\x01*\x06device8\x01H\x00R\x06device\x12T\n" +
-	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\x19\x9a\xb5\x18\x15\b\x03\x10\x03\x18\x01 \x02*\vcreate-roomH\x00R\vroom.create\x12D\n" +
-	"\broom_get\x18\x1a \x01(\v2\x12.muster.v1.RoomGetB\x12\x9a\xb5\x18\x0e\b\x03\x10\x02\x18\x00 \x01*\x04roomH\x00R\broom.get\x129\n" +
-	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\x12\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02*\x04sendH\x00R\x04send\x12C\n" +
-	"\ahistory\x18\x1c \x01(\v2\x12.muster.v1.HistoryB\x13\x9a\xb5\x18\x0f\b\x03\x10\x02\x18\x00*\ahistoryH\x00R\ahistory\x12L\n" +
-	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\x17\x9a\xb5\x18\x13\b\x03\x10\x03\x18\x01 \x02*\tjoin-roomH\x00R\troom.join\x12L\n" +
-	"\troom_quit\x18\x1e \x01(\v2\x13.muster.v1.RoomQuitB\x17\x9a\xb5\x18\x13\b\x03\x10\x03\x18\x01 \x02*\tquit-roomH\x00R\troom.quit\x12K\n" +
-	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddB\x19\x9a\xb5\x18\x15\b\x03\x10\x03\x18\x01 \x02*\vadd-membersH\x00R\broom.add\x12W\n" +
-	"\vroom_remove\x18  \x01(\v2\x15.muster.v1.RoomRemoveB\x1c\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02*\x0eremove-membersH\x00R\vroom.remove\x12Q\n" +
-	"\froom_members\x18! \x01(\v2\x16.muster.v1.RoomMembersB\x13\x9a\xb5\x18\x0f\b\x03\x10\x02\x18\x00*\amembersH\x00R\froom.members\x127\n" +
-	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadB\x10\x9a\xb5\x18\f\b\x03\x10\x02\x18\x01*\x04readH\x00R\x04read\x12_\n" +
-	"\rconversations\x18( \x01(\v2\x18.muster.v1.ConversationsB\x1d\x9a\xb5\x18\x19\b\x01\x10\x02\x18\x00*\rconversations0\x018\x01H\x00R\rconversations\x12Z\n" +
-	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB\x18\x9a\xb5\x18\x14\b\x04\x10\x02\x18\x01*\fconversationH\x00R\fconversation\x12H\n" +
-	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\x16\x9a\xb5\x18\x12\b\x03\x10\x03\x18\x01 \x02*\bset-roomH\x00R\broom.set\x12H\n" +
-	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\x16\x9a\xb5\x18\x12\b\x03\x10\x03\x18\x01 \x01*\bend-roomH\x00R\broom.end\x129\n" +
-	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\x12\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02*\x04editH\x00R\x04edit\x12A\n" +
-	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\x14\x9a\xb5\x18\x10\b\x03\x10\x03\x18\x01 \x01*\x06deleteH\x00R\x06delete\x127\n" +
-	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\x10\x9a\xb5\x18\f\b\x03\x10\x03\x18\x00*\x04castH\x00R\x04cast\x12B\n" +
-	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12=\n" +
-	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactB\x13\x9a\xb5\x18\x0f\b\x03\x10\x03\x18\x01 \x02*\x05reactH\x00R\x05react\x12G\n" +
-	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsB\x14\x9a\xb5\x18\x10\b\x03\x10\x02\x18\x00*\breceiptsH\x00R\breceipts\x12A\n" +
-	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendB\x14\x9a\xb5\x18\x10\b\x03\x10\x03\x18\x01 \x01*\x06appendH\x00R\x06append\x12K\n" +
-	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\x15\x9a\xb5\x18\x11\b\x04\x10\x03\x18\x01*\tscheduledH\x00R\tscheduled\x12O\n" +
-	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteB\x1a\x9a\xb5\x18\x16\b\x03\x10\x03\x18\x01 \x02*\fmute-membersH\x00R\troom.mute\x12T\n" +
-	"\vlobby_ready\x187 \x01(\v2\x15.muster.v1.LobbyReadyB\x19\x9a\xb5\x18\x15\b\x03\x10\x03\x18\x01 \x02*\vlobby-readyH\x00R\vlobby.ready\x12T\n" +
-	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartB\x19\x9a\xb5\x18\x15\b\x03\x10\x03\x18\x01 \x02*\vlobby-startH\x00R\vlobby.start\x12T\n" +
-	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerB\x19\x9a\xb5\x18\x15\b\x03\x10\x03\x18\x01 \x02*\vlobby-ownerH\x00R\vlobby.owner\x12X\n" +
-	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\x1a\x9a\xb5\x18\x16\b\x03\x10\x03\x18\x01 \x02*\flobby-serverH\x00R\flobby.server\x12T\n" +
-	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenB\x19\x9a\xb5\x18\x15\b\x03\x10\x02\x18\x00 \x01*\vlobby-tokenH\x00R\vlobby.token\x12J\n" +
+	"room.leave\x12\xbb\x02\n" +
+	"\vroom_window\x18\x11 \x01(\v2\x15.muster.v1.RoomWindowB\xff\x01\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\xee\x01\n" +
+	"\toccupants\x12\x1cGET /v1/rooms/{id}/occupants\x1a\x17List a room's occupants\"\x97\x01Returns the users who are in the room now, except invisible users. The room does not have to be created first; an unused room ID returns an empty list.*\x05roomsB\toccupantsH\x00R\vroom.window\x12\x83\x02\n" +
+	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\xd2\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x01\xa2\xb5\x18\xc3\x01\n" +
+	"\acontact\x12&POST /v1/users/{id}/contacts/{contact}\x1a*Send or answer a contact request as a user\"OUses the same handshake as clients, so the other user has to approve a request.*\bcontactsB\thandshakeH\x00R\acontact\x12\xb6\x01\n" +
+	"\bcontacts\x18\x13 \x01(\v2\x13.muster.v1.ContactsB\x82\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x00\xa2\xb5\x18t\n" +
+	"\bcontacts\x12\x1bGET /v1/users/{id}/contacts\x1a3List a user's contacts, contact requests and blocks*\bcontactsB\flistContactsH\x00R\bcontacts\x12\xdc\x01\n" +
+	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\xb1\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x018\x01\xa2\xb5\x18\xa0\x01\n" +
 	"\n" +
-	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\x12\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02*\x04seatH\x00R\n" +
-	"lobby.seat\x12V\n" +
-	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\x15\x9a\xb5\x18\x11\b\x03\x10\x03\x18\x01 \x02*\areserveH\x00R\rlobby.reserve\x12R\n" +
-	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\x14\x9a\xb5\x18\x10\b\x03\x10\x03\x18\x01 \x02*\x06inviteH\x00R\flobby.invite\x12T\n" +
-	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyB\x19\x9a\xb5\x18\x15\b\a\x10\x02\x18\x00*\vwebpush-key8\x01H\x00R\vwebpush.key\x12T\n" +
+	"set-blocks\x12\x1aPOST /v1/users/{id}/blocks\x1a\x16Block or unblock users\"IA block hides both users from each other and overrides all privacy rules.*\bcontactsB\tsetBlocksH\x00R\x05block\x12\xb5\x04\n" +
+	"\apublish\x18\x15 \x01(\v2\x12.muster.v1.PublishB\x84\x04\x9a\xb5\x18\n" +
+	"\b\x01\x10\x04\x18\x01 \x020\x01\xa2\xb5\x18\xf1\x03\n" +
+	"\apublish\x12\x10POST /v1/publish\x1a5Publish an entry to the outboxes of up to 1,000 users\"\x8b\x03A result without an error means that the entry is durably stored. If you publish faster than the cluster can store, some results have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.*\x06outboxB\apublishH\x00R\apublish\x122\n" +
+	"\x03ack\x18\x16 \x01(\v2\x0e.muster.v1.AckB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x01\x18\x01(\x010\x01H\x00R\x03ack\x12\xa5\x02\n" +
+	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\xea\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x01\xa2\xb5\x18\xdb\x01\n" +
+	"\vnotify-when\x12\x1fPOST /v1/users/{id}/notify_when\x1a,Notify a user when another user comes online\"iAdds one entry of the type notify_when to the user's outbox, if they may see the other user at that time.*\x06outboxB\n" +
+	"notifyWhenH\x00R\n" +
+	"notifyWhen\x12\xb4\x01\n" +
+	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\x86\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x018\x01\xa2\xb5\x18v\n" +
+	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceH\x00R\x06device\x12\xeb\x01\n" +
+	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\xaf\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x9e\x01\n" +
+	"\vcreate-room\x12\x0ePOST /v1/rooms\x1a\x18Create a persistent room\"cA persistent room keeps its members and messages. If the room already exists, it is left unchanged.8\x01H\x00R\vroom.create\x12u\n" +
+	"\broom_get\x18\x1a \x01(\v2\x12.muster.v1.RoomGetBC\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x183\n" +
+	"\x04room\x12\x14GET /v1/rooms/{room}\x1a\x15Get a persistent roomH\x00R\broom.get\x12\x91\x02\n" +
+	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xe9\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xd8\x01\n" +
+	"\x04send\x12\x1ePOST /v1/rooms/{room}/messages\x1a\x18Send a message to a room\"\x93\x01A successful response means that the message is durably stored. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.8\x01H\x00R\x04send\x12\x8e\x01\n" +
+	"\ahistory\x18\x1c \x01(\v2\x12.muster.v1.HistoryB^\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18P\n" +
+	"\ahistory\x12\x1dGET /v1/rooms/{room}/messages\x1a\x1dList a room's message historyB\ahistoryH\x00R\ahistory\x12\xa3\x03\n" +
+	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\xed\x02\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
+	"\tjoin-room\x12\x1aPOST /v1/rooms/{room}/join\x1a\x15Join a room as a user\"FThe room's log records that the user joined, not that they were added.0\x01\xa2\xb5\x18\xcf\x01\n" +
 	"\n" +
-	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListB\x1c\x9a\xb5\x18\x18\b\x01\x10\x02\x18\x00 \x01*\flist-lobbies0\x01H\x00R\n" +
-	"lobby.list\x12R\n" +
+	"find-lobby\x12\x15POST /v1/lobbies/join\x1a\"Find a lobby and join it as a user\"{Joins by code, by friend or by quick join, with the permissions of that user. Set client_id to make the request idempotent.*\alobbies8\x01H\x00R\troom.join\x12\xcf\x01\n" +
+	"\troom_quit\x18\x1e \x01(\v2\x13.muster.v1.RoomQuitB\x99\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
+	"\tquit-room\x12\x1aPOST /v1/rooms/{room}/quit\x1a\x15Quit a room as a user\"FThe room's log records that the user left, not that they were removed.0\x02H\x00R\troom.quit\x12\x9d\x01\n" +
+	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddBk\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18[\n" +
+	"\vadd-members\x12\x1dPOST /v1/rooms/{room}/members\x1a!Add members or change their rolesB\n" +
+	"addMembersH\x00R\broom.add\x12\xea\x01\n" +
+	"\vroom_remove\x18  \x01(\v2\x15.muster.v1.RoomRemoveB\xae\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x9d\x01\n" +
+	"\x0eremove-members\x12$POST /v1/rooms/{room}/members/remove\x1a\x15Remove or ban members\"?The users leave the room immediately and can no longer read it.B\rremoveMembersH\x00R\vroom.remove\x12\x97\x01\n" +
+	"\froom_members\x18! \x01(\v2\x16.muster.v1.RoomMembersBY\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18K\n" +
+	"\amembers\x12\x1cGET /v1/rooms/{room}/members\x1a\x15List a room's membersB\vlistMembersH\x00R\froom.members\x12y\n" +
+	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadBR\x9a\xb5\x18\b\b\x03\x10\x02\x18\x01(\x01\xa2\xb5\x18B\n" +
+	"\x04read\x12\x1aPOST /v1/rooms/{room}/read\x1a\x1eMark a room as read for a userH\x00R\x04read\x12\x9f\x02\n" +
+	"\rconversations\x18( \x01(\v2\x18.muster.v1.ConversationsB\xdc\x01\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x000\x018\x01\xa2\xb5\x18\xc9\x01\n" +
+	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsH\x00R\rconversations\x12\xbb\x01\n" +
+	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetBy\x9a\xb5\x18\x06\b\x04\x10\x02\x18\x01\xa2\xb5\x18k\n" +
+	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a1Mute or hide a conversation, or mark it as unreadH\x00R\fconversation\x12\xb3\x02\n" +
+	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\x80\x02\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xef\x01\n" +
+	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomH\x00R\broom.set\x12\x97\x02\n" +
+	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xe4\x01\x9a\xb5\x18\n" +
+	"\b\x03\x10\x03\x18\x01 \x01(\x01\xa2\xb5\x18\xd1\x01\n" +
+	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomH\x00R\broom.end\x12\xdb\x01\n" +
+	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xb3\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xa2\x01\n" +
+	"\x04edit\x12&PUT /v1/rooms/{room}/messages/{offset}\x1a\x0eEdit a message\"`Replaces the message's body and notifies the members. History returns the new body from then on.8\x01H\x00R\x04edit\x12\xdd\x01\n" +
+	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\xaf\x01\x9a\xb5\x18\n" +
+	"\b\x03\x10\x03\x18\x01 \x01(\x01\xa2\xb5\x18\x9c\x01\n" +
+	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.H\x00R\x06delete\x12\xc4\x01\n" +
+	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\x9c\x01\x9a\xb5\x18\x06\b\x03\x10\x03\x18\x00\xa2\xb5\x18\x8d\x01\n" +
+	"\x04cast\x12\x1bPOST /v1/rooms/{room}/casts\x1a)Send transient data to a room's occupants\"=A cast is not stored. Each occupant receives it at most once.H\x00R\x04cast\x12B\n" +
+	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12\x8e\x01\n" +
+	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactBd\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18T\n" +
+	"\x05react\x121POST /v1/rooms/{room}/messages/{offset}/reactions\x1a\x18Add or remove a reactionH\x00R\x05react\x12\x97\x01\n" +
+	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsBd\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18V\n" +
+	"\breceipts\x12/GET /v1/rooms/{room}/messages/{offset}/receipts\x1a\x19List a message's receiptsH\x00R\breceipts\x12\x9a\x01\n" +
+	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendBm\x9a\xb5\x18\n" +
+	"\b\x03\x10\x03\x18\x01 \x01(\x01\xa2\xb5\x18[\n" +
+	"\x06append\x12.POST /v1/rooms/{room}/messages/{offset}/append\x1a!Append text to a streamed messageH\x00R\x06append\x12\xfa\x01\n" +
+	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\xc3\x01\x9a\xb5\x18\b\b\x04\x10\x03\x18\x01(\x01\xa2\xb5\x18P\n" +
+	"\tscheduled\x12\x1dPOST /v1/users/{id}/scheduled\x1a$Update or cancel a scheduled message\xa2\xb5\x18_\n" +
+	"\x0elist-scheduled\x12\x1cGET /v1/users/{id}/scheduled\x1a List a user's scheduled messagesB\rlistScheduledH\x00R\tscheduled\x12\x9c\x01\n" +
+	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteBg\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18W\n" +
+	"\fmute-members\x12\"POST /v1/rooms/{room}/members/mute\x1a\x16Mute or unmute membersB\vmuteMembersH\x00R\troom.mute\x12\x9c\x01\n" +
+	"\vlobby_ready\x187 \x01(\v2\x15.muster.v1.LobbyReadyBa\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18Q\n" +
+	"\vlobby-ready\x12\x1dPOST /v1/lobbies/{room}/ready\x1a#Mark a member as ready or not readyH\x00R\vlobby.ready\x12\xf9\x01\n" +
+	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartB\xbd\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xac\x01\n" +
+	"\vlobby-start\x12\x1dPOST /v1/lobbies/{room}/start\x1a)Start a lobby's game, or cancel the start\"SThe countdown begins if enough players are ready. Otherwise the ready check begins.H\x00R\vlobby.start\x12\xa9\x01\n" +
+	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerBn\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18^\n" +
+	"\vlobby-owner\x12\x1dPOST /v1/lobbies/{room}/owner\x1a0Transfer a lobby's ownership, or name successorsH\x00R\vlobby.owner\x12\x96\x02\n" +
+	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\xd7\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xc6\x01\n" +
+	"\flobby-server\x12\x1ePOST /v1/lobbies/{room}/server\x1a:Attach a game server, open backfill seats, or end the game\"ZLike every request made with the game server's credential, this renews the server's lease.H\x00R\flobby.server\x12\xd7\x01\n" +
+	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenB\x9b\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8a\x01\n" +
+	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenH\x00R\vlobby.token\x12\xc3\x01\n" +
 	"\n" +
-	"lobby_mine\x18A \x01(\v2\x14.muster.v1.LobbyMineB\x1a\x9a\xb5\x18\x16\b\x05\x10\x02\x18\x00 \x01*\n" +
-	"user-seats8\x01H\x00R\n" +
-	"lobby.mine\x12P\n" +
+	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\x8a\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18z\n" +
+	"\x04seat\x12\x1bPOST /v1/rooms/{room}/seats\x1a0Move members between teams or update member data\"#All changes are applied atomically.H\x00R\n" +
+	"lobby.seat\x12\xe0\x01\n" +
+	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\x9e\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x8d\x01\n" +
+	"\areserve\x12\"POST /v1/rooms/{room}/reservations\x1a$Reserve seats or cancel reservations\"8Reserves seats for all of the users, or fails with FULL.H\x00R\rlobby.reserve\x12\xc9\x01\n" +
+	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\x8a\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18z\n" +
+	"\x06invite\x12\x1dPOST /v1/rooms/{room}/invites\x1a\x1eInvite users or revoke invites\"1Muster notifies the users through their outboxes.H\x00R\flobby.invite\x12\xaa\x01\n" +
+	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyBo\x9a\xb5\x18\b\b\a\x10\x02\x18\x008\x01\xa2\xb5\x18_\n" +
+	"\vwebpush-key\x12\x13GET /v1/webpush/key\x1a3Get the public VAPID key for Web Push subscriptions*\x06outboxH\x00R\vwebpush.key\x12\xa5\x02\n" +
 	"\n" +
-	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\x18\x9a\xb5\x18\x14\b\x06\x10\x03\x18\x01 \x01*\n" +
-	"join-queueH\x00R\n" +
-	"queue.join\x12T\n" +
-	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\x19\x9a\xb5\x18\x15\b\x06\x10\x03\x18\x01 \x01*\vleave-queueH\x00R\vqueue.leave\x12T\n" +
-	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimB\x19\x9a\xb5\x18\x15\b\x06\x10\x05\x18\x01*\rclaim-ticketsH\x00R\vqueue.claim\x12V\n" +
-	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\x18\x9a\xb5\x18\x14\b\x06\x10\x05\x18\x01*\fcommit-matchH\x00R\fqueue.commit\x12\\\n" +
-	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseB\x1b\x9a\xb5\x18\x17\b\x06\x10\x05\x18\x01*\x0frelease-ticketsH\x00R\rqueue.releaseB\b\n" +
+	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListB\xec\x01\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\xd9\x01\n" +
+	"\flist-lobbies\x12\x15POST /v1/lobbies/list\x1a\fList lobbies\"\x96\x01Returns the listed lobbies of one kind. While the list is still being assembled, the request fails with NOT_READY instead of returning a partial list.B\vlistLobbiesH\x00R\n" +
+	"lobby.list\x12\xf4\x01\n" +
+	"\n" +
+	"lobby_mine\x18A \x01(\v2\x14.muster.v1.LobbyMineB\xbb\x01\x9a\xb5\x18\n" +
+	"\b\x05\x10\x02\x18\x00 \x018\x01\xa2\xb5\x18\xa8\x01\n" +
+	"\n" +
+	"user-seats\x12\x18GET /v1/users/{id}/seats\x1a\x1fList a user's seats and tickets\"_Returns the user's matchmaking tickets and their seats in lobbies that have an exclusive group.H\x00R\n" +
+	"lobby.mine\x12\xf9\x01\n" +
+	"\n" +
+	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\xc0\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x01\xa2\xb5\x18\xaf\x01\n" +
+	"\n" +
+	"join-queue\x12\x1dPOST /v1/pools/{pool}/tickets\x1a/Create a matchmaking ticket for a user or party\"QUnlike a client, your backend can set any attribute. The operation is idempotent.H\x00R\n" +
+	"queue.join\x12\xf8\x01\n" +
+	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\xbc\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x01\xa2\xb5\x18\xab\x01\n" +
+	"\vleave-queue\x12\x1fDELETE /v1/pools/{pool}/tickets\x1a\"Cancel a user's matchmaking ticket\"WIf the ticket is already matched, this declines the match. The operation is idempotent.H\x00R\vqueue.leave\x12\xef\x01\n" +
+	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimB\xb3\x01\x9a\xb5\x18\x06\b\x06\x10\x05\x18\x01\xa2\xb5\x18\xa4\x01\n" +
+	"\rclaim-tickets\x12\x1bPOST /v1/pools/{pool}/claim\x1a$Lease tickets to your own matchmaker\"PReturns the pool's oldest tickets. No other caller receives them for 60 seconds.H\x00R\vqueue.claim\x12\xf3\x01\n" +
+	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\xb4\x01\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18\xa3\x01\n" +
+	"\fcommit-match\x12\x1cPOST /v1/pools/{pool}/commit\x1a\"Create a match from leased tickets\"QRepeating the request while the players are still joining returns the same lobby.H\x00R\fqueue.commit\x12\xab\x01\n" +
+	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseBj\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18Z\n" +
+	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseH\x00R\rqueue.releaseB\b\n" +
 	"\x06method\"\xc0\x1a\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
@@ -14106,19 +14556,19 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\fqueue_commit\x18O \x01(\v2\x1b.muster.v1.QueueCommitReplyH\x00R\fqueue.commit\x128\n" +
 	"\rqueue_release\x18P \x01(\v2\x10.muster.v1.EmptyH\x00R\rqueue.releaseB\x06\n" +
 	"\x04body\"\a\n" +
-	"\x05Empty\"\xef\x01\n" +
-	"\x05Error\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\x12\x1c\n" +
+	"\x05Empty\"\x81\x02\n" +
+	"\x05Error\x12\x18\n" +
+	"\x04code\x18\x01 \x01(\rB\x04\xa8\xb5\x18\x01R\x04code\x12\x18\n" +
+	"\x04name\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04name\x12\x1e\n" +
+	"\amessage\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\amessage\x12\x1c\n" +
 	"\tretryable\x18\x04 \x01(\bR\tretryable\x12$\n" +
 	"\x0eretry_after_ms\x18\x05 \x01(\x04R\fretryAfterMs\x12\x14\n" +
 	"\x05users\x18\x06 \x03(\tR\x05users\x12\x18\n" +
 	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x120\n" +
-	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xf9\x03\n" +
-	"\aConnect\x12\x14\n" +
-	"\x05token\x18\x01 \x01(\tR\x05token\x12\x1b\n" +
-	"\tdevice_id\x18\x02 \x01(\tR\bdeviceId\x12,\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\x85\x04\n" +
+	"\aConnect\x12\x1a\n" +
+	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12!\n" +
+	"\tdevice_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bdeviceId\x12,\n" +
 	"\x05class\x18\x03 \x01(\x0e2\x16.muster.v1.DeviceClassR\x05class\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x04 \x01(\tR\tsessionId\x12\x18\n" +
@@ -14139,16 +14589,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\t_grace_ms\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x86\x04\n" +
-	"\fConnectReply\x12\x1d\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x9e\x04\n" +
+	"\fConnectReply\x12#\n" +
 	"\n" +
-	"session_id\x18\x01 \x01(\tR\tsessionId\x12\x18\n" +
-	"\aresumed\x18\x02 \x01(\bR\aresumed\x12\x12\n" +
-	"\x04user\x18\x03 \x01(\tR\x04user\x12\x15\n" +
+	"session_id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\tsessionId\x12\x18\n" +
+	"\aresumed\x18\x02 \x01(\bR\aresumed\x12\x18\n" +
+	"\x04user\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x15\n" +
 	"\x06exp_at\x18\x04 \x01(\x04R\x05expAt\x12\x12\n" +
-	"\x04node\x18\x05 \x01(\tR\x04node\x12\x17\n" +
-	"\aping_ms\x18\x06 \x01(\x04R\x06pingMs\x12\x1b\n" +
-	"\tserver_at\x18\a \x01(\x04R\bserverAt\x121\n" +
+	"\x04node\x18\x05 \x01(\tR\x04node\x12\x1d\n" +
+	"\aping_ms\x18\x06 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06pingMs\x12!\n" +
+	"\tserver_at\x18\a \x01(\x04B\x04\xa8\xb5\x18\x01R\bserverAt\x121\n" +
 	"\tpresences\x18\b \x03(\v2\x13.muster.v1.PresenceR\tpresences\x12\x18\n" +
 	"\apending\x18\t \x03(\tR\apending\x12\x12\n" +
 	"\x04done\x18\n" +
@@ -14158,15 +14608,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06outbox\x18\r \x01(\v2\x15.muster.v1.OutboxPushR\x06outbox\x12C\n" +
 	"\rconversations\x18\x0e \x01(\v2\x1d.muster.v1.ConversationsReplyR\rconversations\x12\x1d\n" +
 	"\n" +
-	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\"\x1f\n" +
-	"\aRefresh\x12\x14\n" +
-	"\x05token\x18\x01 \x01(\tR\x05token\"%\n" +
+	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\"%\n" +
+	"\aRefresh\x12\x1a\n" +
+	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\"%\n" +
 	"\fRefreshReply\x12\x15\n" +
 	"\x06exp_at\x18\x01 \x01(\x04R\x05expAt\"\x05\n" +
 	"\x03Bye\"\x06\n" +
-	"\x04Ping\"(\n" +
-	"\tPingReply\x12\x1b\n" +
-	"\tserver_at\x18\x01 \x01(\x04R\bserverAt\"\xb4\x01\n" +
+	"\x04Ping\".\n" +
+	"\tPingReply\x12!\n" +
+	"\tserver_at\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\bserverAt\"\xb4\x01\n" +
 	"\x05Watch\x12\x10\n" +
 	"\x03add\x18\x01 \x03(\tR\x03add\x12\x16\n" +
 	"\x06remove\x18\x02 \x03(\tR\x06remove\x12\x18\n" +
@@ -14180,38 +14630,41 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"WatchReply\x121\n" +
 	"\tpresences\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\tpresences\x12\x18\n" +
 	"\apending\x18\x02 \x03(\tR\apending\x12\x12\n" +
-	"\x04done\x18\x03 \x01(\bR\x04done\"\x1d\n" +
-	"\x05Query\x12\x14\n" +
-	"\x05users\x18\x01 \x03(\tR\x05users\"m\n" +
+	"\x04done\x18\x03 \x01(\bR\x04done\"#\n" +
+	"\x05Query\x12\x1a\n" +
+	"\x05users\x18\x01 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\"m\n" +
 	"\n" +
 	"QueryReply\x121\n" +
 	"\tpresences\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\tpresences\x12\x18\n" +
 	"\apending\x18\x02 \x03(\tR\apending\x12\x12\n" +
-	"\x04done\x18\x03 \x01(\bR\x04done\"_\n" +
-	"\x06Status\x12\x14\n" +
-	"\x05state\x18\x01 \x01(\tR\x05state\x12\x12\n" +
+	"\x04done\x18\x03 \x01(\bR\x04done\"\xb9\x01\n" +
+	"\x06Status\x12Q\n" +
+	"\x05state\x18\x01 \x01(\tB;\xb2\xb5\x187online away dnd invisible idle xa unavailable busy chatR\x05state\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x14\n" +
 	"\x05emoji\x18\x03 \x01(\tR\x05emoji\x12\x15\n" +
-	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\"\xd6\x01\n" +
-	"\x05Claim\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
-	"\x06source\x18\x02 \x01(\tR\x06source\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\tR\x05state\x12\x12\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x1b\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\xd9\x02\n" +
+	"\x05Claim\x12\x14\n" +
+	"\x02id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x02id\x129\n" +
+	"\x06source\x18\x02 \x01(\tB!\xb2\xb5\x18\x1dmanual call calendar game apiR\x06source\x12Q\n" +
+	"\x05state\x18\x03 \x01(\tB;\xb2\xb5\x187online away dnd invisible idle xa unavailable busy chatR\x05state\x12\x12\n" +
 	"\x04text\x18\x04 \x01(\tR\x04text\x12\x14\n" +
 	"\x05emoji\x18\x05 \x01(\tR\x05emoji\x12 \n" +
 	"\bactivity\x18\x06 \x01(\tB\x04\x88\xb5\x18\x01R\bactivity\x12\x1f\n" +
 	"\bpriority\x18\a \x01(\rH\x00R\bpriority\x88\x01\x01\x12\x15\n" +
-	"\x06ttl_ms\x18\b \x01(\x04R\x05ttlMsB\v\n" +
-	"\t_priority\"\x1a\n" +
-	"\bClaimEnd\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"\x1e\n" +
+	"\x06ttl_ms\x18\b \x01(\x04R\x05ttlMs\x12\x1b\n" +
+	"\tclient_id\x18\t \x01(\tR\bclientIdB\v\n" +
+	"\t_priority\"=\n" +
+	"\bClaimEnd\x12\x14\n" +
+	"\x02id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x02id\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\x1e\n" +
 	"\bActivity\x12\x12\n" +
-	"\x04away\x18\x01 \x01(\bR\x04away\")\n" +
-	"\vClientState\x12\x1a\n" +
-	"\binactive\x18\x01 \x01(\bR\binactive\"0\n" +
-	"\x04Rule\x12\x12\n" +
-	"\x04rule\x18\x01 \x01(\tR\x04rule\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\"\x81\x03\n" +
+	"\x04away\x18\x01 \x01(\bR\x04away\"/\n" +
+	"\vClientState\x12 \n" +
+	"\binactive\x18\x01 \x01(\bB\x04\xa8\xb5\x18\x01R\binactive\"g\n" +
+	"\x04Rule\x12I\n" +
+	"\x04rule\x18\x01 \x01(\tB5\xa8\xb5\x18\x01\xb2\xb5\x18-everyone contacts contacts_except only nobodyR\x04rule\x12\x14\n" +
+	"\x05users\x18\x02 \x03(\tR\x05users\"\x9e\x03\n" +
 	"\bAudience\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.muster.v1.RuleR\x05state\x12,\n" +
 	"\tlast_seen\x18\x02 \x01(\v2\x0f.muster.v1.RuleR\blastSeen\x12'\n" +
@@ -14221,44 +14674,46 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06typing\x18\x06 \x01(\v2\x0f.muster.v1.RuleR\x06typing\x12+\n" +
 	"\breceipts\x18\a \x01(\v2\x0f.muster.v1.RuleR\breceipts\x12&\n" +
 	"\x05grant\x18\b \x03(\v2\x10.muster.v1.GrantR\x05grant\x12!\n" +
-	"\x03add\x18\t \x01(\v2\x0f.muster.v1.RuleR\x03add\"V\n" +
-	"\x05Grant\x12\x0e\n" +
-	"\x02to\x18\x01 \x01(\tR\x02to\x12\x16\n" +
-	"\x06fields\x18\x02 \x03(\tR\x06fields\x12\x1a\n" +
+	"\x03add\x18\t \x01(\v2\x0f.muster.v1.RuleR\x03add\x12\x1b\n" +
+	"\tclient_id\x18\n" +
+	" \x01(\tR\bclientId\"\x99\x01\n" +
+	"\x05Grant\x12\x14\n" +
+	"\x02to\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x02to\x12S\n" +
+	"\x06fields\x18\x02 \x03(\tB;\xb2\xb5\x187state last_seen status devices activity typing receiptsR\x06fields\x12\x1a\n" +
 	"\x06ttl_ms\x18\x03 \x01(\x04H\x00R\x05ttlMs\x88\x01\x01B\t\n" +
-	"\a_ttl_ms\"X\n" +
+	"\a_ttl_ms\"n\n" +
 	"\x06Typing\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04room\x18\x02 \x01(\tR\x04room\x12\x12\n" +
-	"\x04kind\x18\x03 \x01(\tR\x04kind\x12\x12\n" +
-	"\x04stop\x18\x04 \x01(\bR\x04stop\"\x7f\n" +
-	"\tRoomEnter\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12%\n" +
+	"\x04room\x18\x02 \x01(\tR\x04room\x12(\n" +
+	"\x04kind\x18\x03 \x01(\tB\x14\xb2\xb5\x18\x10text audio videoR\x04kind\x12\x12\n" +
+	"\x04stop\x18\x04 \x01(\bR\x04stop\"\x85\x01\n" +
+	"\tRoomEnter\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12%\n" +
 	"\x0esubscribe_only\x18\x02 \x01(\bR\rsubscribeOnly\x12\x1d\n" +
 	"\n" +
 	"enter_only\x18\x03 \x01(\bR\tenterOnly\x12\x18\n" +
-	"\x04info\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x04info\"\xbb\x01\n" +
-	"\x0eRoomEnterReply\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
+	"\x04info\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x04info\"\xda\x01\n" +
+	"\x0eRoomEnterReply\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x121\n" +
 	"\toccupants\x18\x03 \x03(\v2\x13.muster.v1.OccupantR\toccupants\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\rR\x05count\x12&\n" +
-	"\x05error\x18\x05 \x01(\v2\x10.muster.v1.ErrorR\x05error\x12\x12\n" +
-	"\x04mode\x18\x06 \x01(\tR\x04mode\"\x1f\n" +
-	"\tRoomLeave\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"L\n" +
+	"\x05error\x18\x05 \x01(\v2\x10.muster.v1.ErrorR\x05error\x12+\n" +
+	"\x04mode\x18\x06 \x01(\tB\x17\xb2\xb5\x18\x13full merged countedR\x04mode\"%\n" +
+	"\tRoomLeave\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"R\n" +
 	"\n" +
-	"RoomWindow\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"RoomWindow\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
-	"\x05limit\x18\x03 \x01(\rR\x05limit\"\xa8\x01\n" +
-	"\x0fRoomWindowReply\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\"\xc7\x01\n" +
+	"\x0fRoomWindowReply\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x121\n" +
 	"\toccupants\x18\x03 \x03(\v2\x13.muster.v1.OccupantR\toccupants\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\rR\x05count\x12\x12\n" +
-	"\x04more\x18\x05 \x01(\bR\x04more\x12\x12\n" +
-	"\x04mode\x18\x06 \x01(\tR\x04mode\"\xac\x02\n" +
+	"\x04more\x18\x05 \x01(\bR\x04more\x12+\n" +
+	"\x04mode\x18\x06 \x01(\tB\x17\xb2\xb5\x18\x13full merged countedR\x04mode\"\xac\x02\n" +
 	"\n" +
 	"RoomCreate\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1b\n" +
@@ -14269,16 +14724,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bdocument\x18\x14 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x12\n" +
 	"\x04type\x18\x15 \x01(\tR\x04type\x12)\n" +
 	"\x04data\x18\x16 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x16\n" +
-	"\x06switch\x18< \x01(\bR\x06switch\"\x1d\n" +
-	"\aRoomGet\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"\xb0\x03\n" +
-	"\tRoomState\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x06switch\x18< \x01(\bR\x06switch\"#\n" +
+	"\aRoomGet\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xd2\x03\n" +
+	"\tRoomState\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
 	"\x04head\x18\x03 \x01(\x04R\x04head\x12\x14\n" +
 	"\x05count\x18\x04 \x01(\x04R\x05count\x12\x18\n" +
-	"\amembers\x18\x05 \x01(\rR\amembers\x12\x12\n" +
-	"\x04role\x18\x06 \x01(\tR\x04role\x123\n" +
+	"\amembers\x18\x05 \x01(\rR\amembers\x12.\n" +
+	"\x04role\x18\x06 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x123\n" +
 	"\bsettings\x18\a \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x12\x14\n" +
 	"\x05began\x18\b \x01(\x04R\x05began\x123\n" +
 	"\bdocument\x18\t \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x10\n" +
@@ -14294,25 +14749,25 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
 	"\x05owner\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x05owner\x12\x1c\n" +
-	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\xcf\x01\n" +
-	"\aRoomSet\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x123\n" +
+	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\xd5\x01\n" +
+	"\aRoomSet\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x123\n" +
 	"\bsettings\x18\x02 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
 	"\bdocument\x18\x03 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x15\n" +
 	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
-	"\x04term\x18\x1e \x01(\x04R\x04term\"\xfb\x02\n" +
-	"\fRoomSettings\x12\x12\n" +
-	"\x04send\x18\x01 \x01(\tR\x04send\x12\x1b\n" +
+	"\x04term\x18\x1e \x01(\x04R\x04term\"\xf2\x03\n" +
+	"\fRoomSettings\x123\n" +
+	"\x04send\x18\x01 \x01(\tB\x1f\xb2\xb5\x18\x1bmembers moderators everyoneR\x04send\x12\x1b\n" +
 	"\x06closed\x18\x02 \x01(\bH\x00R\x06closed\x88\x01\x01\x12\x1c\n" +
 	"\aslow_ms\x18\x03 \x01(\x04H\x01R\x06slowMs\x88\x01\x01\x12\x1c\n" +
 	"\akeep_ms\x18\n" +
 	" \x01(\x04H\x02R\x06keepMs\x88\x01\x01\x12\"\n" +
 	"\n" +
-	"keep_bytes\x18\v \x01(\x04H\x03R\tkeepBytes\x88\x01\x01\x12\x12\n" +
-	"\x04join\x18\x04 \x01(\tR\x04join\x12\x14\n" +
-	"\x05enter\x18\x05 \x01(\tR\x05enter\x12\x18\n" +
-	"\ahistory\x18\x06 \x01(\tR\ahistory\x12$\n" +
+	"keep_bytes\x18\v \x01(\x04H\x03R\tkeepBytes\x88\x01\x01\x123\n" +
+	"\x04join\x18\x04 \x01(\tB\x1f\xb2\xb5\x18\x1binvite ask friends everyoneR\x04join\x125\n" +
+	"\x05enter\x18\x05 \x01(\tB\x1f\xb2\xb5\x18\x1bmembers moderators everyoneR\x05enter\x12,\n" +
+	"\ahistory\x18\x06 \x01(\tB\x12\xb2\xb5\x18\x0eall since_joinR\ahistory\x12$\n" +
 	"\vmax_members\x18\a \x01(\rH\x04R\n" +
 	"maxMembers\x88\x01\x01\x12.\n" +
 	"\x05lobby\x18\b \x01(\v2\x18.muster.v1.LobbySettingsR\x05lobbyB\t\n" +
@@ -14372,43 +14827,44 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\a_listedB\a\n" +
 	"\x05_codeB\v\n" +
 	"\t_joinableB\x0e\n" +
-	"\f_group_seats\"\\\n" +
-	"\bSeatType\x12\x12\n" +
-	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1a\n" +
-	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x10\n" +
-	"\x03min\x18\x03 \x01(\rR\x03min\x12\x0e\n" +
-	"\x02by\x18\x04 \x01(\tR\x02by\"D\n" +
+	"\f_group_seats\"x\n" +
+	"\bSeatType\x12\x18\n" +
+	"\x04type\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04type\x12 \n" +
+	"\bcapacity\x18\x02 \x01(\rB\x04\xa8\xb5\x18\x01R\bcapacity\x12\x10\n" +
+	"\x03min\x18\x03 \x01(\rR\x03min\x12\x1e\n" +
+	"\x02by\x18\x04 \x01(\tB\x0e\xb2\xb5\x18\n" +
+	"self ownerR\x02by\"D\n" +
 	"\n" +
 	"MemberData\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x18\n" +
-	"\x04self\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\"\xa2\x01\n" +
-	"\tLobbySeat\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12%\n" +
+	"\x04self\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\"\xa8\x01\n" +
+	"\tLobbySeat\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12%\n" +
 	"\x05moves\x18\x02 \x03(\v2\x0f.muster.v1.MoveR\x05moves\x12)\n" +
 	"\x04data\x18\x03 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x1b\n" +
 	"\tclient_id\x18\x04 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04term\x18\x05 \x01(\x04R\x04term\".\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\tR\x04type\"\x92\x01\n" +
-	"\fLobbyReserve\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\"\x9e\x01\n" +
+	"\fLobbyReserve\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x12\n" +
 	"\x04type\x18\x03 \x01(\tR\x04type\x12\x15\n" +
 	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x10\n" +
 	"\x03end\x18\x05 \x01(\bR\x03end\x12\x1b\n" +
-	"\tclient_id\x18\x06 \x01(\tR\bclientId\"\xa5\x01\n" +
-	"\vLobbyInvite\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientId\"\xb1\x01\n" +
+	"\vLobbyInvite\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x12\n" +
 	"\x04type\x18\x03 \x01(\tR\x04type\x12\x15\n" +
 	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x12\n" +
 	"\x04hold\x18\x05 \x01(\bR\x04hold\x12\x10\n" +
 	"\x03end\x18\x06 \x01(\bR\x03end\x12\x1b\n" +
-	"\tclient_id\x18\a \x01(\tR\bclientId\"\xa7\x03\n" +
+	"\tclient_id\x18\a \x01(\tR\bclientId\"\xad\x03\n" +
 	"\x05Lobby\x12%\n" +
-	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12\x1a\n" +
-	"\bcapacity\x18\x02 \x01(\rR\bcapacity\x12\x14\n" +
+	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12 \n" +
+	"\bcapacity\x18\x02 \x01(\rB\x04\xa8\xb5\x18\x01R\bcapacity\x12\x14\n" +
 	"\x05phase\x18\x1e \x01(\tR\x05phase\x12\x14\n" +
 	"\x05until\x18\x1f \x01(\x04R\x05until\x12\x14\n" +
 	"\x05cause\x18  \x01(\tR\x05cause\x12\x0e\n" +
@@ -14423,49 +14879,51 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04code\x182 \x01(\tR\x04code\x12\x12\n" +
 	"\x04went\x18< \x01(\tR\x04went\x12\x17\n" +
 	"\awent_at\x18> \x01(\x04R\x06wentAt\x12+\n" +
-	"\x05match\x18= \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\"\xda\x01\n" +
+	"\x05match\x18= \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\"\xe6\x01\n" +
 	"\x04Seat\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
-	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\tR\x05state\x12\x14\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1c\n" +
+	"\x06number\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06number\x12\x1a\n" +
+	"\x05state\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\x05state\x12\x14\n" +
 	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x12\n" +
 	"\x04type\x18\x14 \x01(\tR\x04type\x12\x1c\n" +
 	"\x06public\x18\x15 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x14\n" +
 	"\x05ready\x18\x1e \x01(\bR\x05ready\x12\x14\n" +
 	"\x05owner\x18\x1f \x01(\bR\x05owner\x12\x1c\n" +
-	"\tsuccessor\x18  \x01(\rR\tsuccessor\"T\n" +
+	"\tsuccessor\x18  \x01(\rR\tsuccessor\"Z\n" +
 	"\n" +
-	"LobbyMatch\x12\x12\n" +
-	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x16\n" +
+	"LobbyMatch\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x1a\n" +
 	"\bcomplete\x18\x03 \x01(\bR\bcomplete\"\v\n" +
 	"\tLobbyMine\"g\n" +
 	"\x0eLobbyMineReply\x12(\n" +
 	"\x05seats\x18\x01 \x03(\v2\x12.muster.v1.OwnSeatR\x05seats\x12+\n" +
-	"\atickets\x18\x02 \x03(\v2\x11.muster.v1.TicketR\atickets\"3\n" +
-	"\aOwnSeat\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05group\x18\x02 \x01(\tR\x05group\"\xaa\x01\n" +
-	"\tQueueJoin\x12\x12\n" +
-	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
+	"\atickets\x18\x02 \x03(\v2\x11.muster.v1.TicketR\atickets\"?\n" +
+	"\aOwnSeat\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05group\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x05group\"\xcd\x01\n" +
+	"\tQueueJoin\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x14\n" +
 	"\x05party\x18\x02 \x01(\tR\x05party\x12$\n" +
 	"\n" +
 	"attributes\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\n" +
 	"attributes\x12\x1e\n" +
 	"\aregions\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\aregions\x12\x15\n" +
 	"\x06ttl_ms\x18\x05 \x01(\x04R\x05ttlMs\x12\x16\n" +
-	"\x06switch\x18\x06 \x01(\bR\x06switch\" \n" +
+	"\x06switch\x18\x06 \x01(\bR\x06switch\x12\x1b\n" +
+	"\tclient_id\x18\a \x01(\tR\bclientId\"C\n" +
 	"\n" +
-	"QueueLeave\x12\x12\n" +
-	"\x04pool\x18\x01 \x01(\tR\x04pool\"\xb8\x02\n" +
-	"\x06Ticket\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04pool\x18\x02 \x01(\tR\x04pool\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\tR\x05state\x12\x14\n" +
-	"\x05users\x18\x04 \x03(\tR\x05users\x12\x14\n" +
-	"\x05party\x18\x05 \x01(\tR\x05party\x12\x14\n" +
-	"\x05since\x18\x06 \x01(\x04R\x05since\x12\x14\n" +
-	"\x05until\x18\a \x01(\x04R\x05until\x12\x12\n" +
+	"QueueLeave\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\xdc\x02\n" +
+	"\x06Ticket\x12\x14\n" +
+	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\x12\x18\n" +
+	"\x04pool\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1a\n" +
+	"\x05state\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\x05state\x12\x1a\n" +
+	"\x05users\x18\x04 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x14\n" +
+	"\x05party\x18\x05 \x01(\tR\x05party\x12\x1a\n" +
+	"\x05since\x18\x06 \x01(\x04B\x04\xa8\xb5\x18\x01R\x05since\x12\x1a\n" +
+	"\x05until\x18\a \x01(\x04B\x04\xa8\xb5\x18\x01R\x05until\x12\x12\n" +
 	"\x04room\x18\b \x01(\tR\x04room\x12\x16\n" +
 	"\x06region\x18\t \x01(\tR\x06region\x12\x12\n" +
 	"\x04type\x18\n" +
@@ -14474,29 +14932,32 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\n" +
 	"attributes\x12\x1e\n" +
-	"\aregions\x18\r \x01(\tB\x04\x88\xb5\x18\x01R\aregions\"6\n" +
+	"\aregions\x18\r \x01(\tB\x04\x88\xb5\x18\x01R\aregions\"Y\n" +
 	"\n" +
-	"QueueClaim\x12\x12\n" +
-	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
-	"\x05limit\x18\x02 \x01(\rR\x05limit\"j\n" +
+	"QueueClaim\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"j\n" +
 	"\x0fQueueClaimReply\x12\x14\n" +
 	"\x05claim\x18\x01 \x01(\x04R\x05claim\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x04R\x05until\x12+\n" +
-	"\atickets\x18\x03 \x03(\v2\x11.muster.v1.TicketR\atickets\"\x80\x01\n" +
-	"\vQueueCommit\x12\x12\n" +
-	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
-	"\x05claim\x18\x02 \x01(\x04R\x05claim\x12/\n" +
-	"\atickets\x18\x03 \x03(\v2\x15.muster.v1.TicketPickR\atickets\x12\x16\n" +
-	"\x06region\x18\x04 \x01(\tR\x06region\"0\n" +
+	"\atickets\x18\x03 \x03(\v2\x11.muster.v1.TicketR\atickets\"\xaf\x01\n" +
+	"\vQueueCommit\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1a\n" +
+	"\x05claim\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x05claim\x125\n" +
+	"\atickets\x18\x03 \x03(\v2\x15.muster.v1.TicketPickB\x04\xa8\xb5\x18\x01R\atickets\x12\x16\n" +
+	"\x06region\x18\x04 \x01(\tR\x06region\x12\x1b\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"6\n" +
 	"\n" +
-	"TicketPick\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\tR\x04type\"&\n" +
-	"\x10QueueCommitReply\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"8\n" +
-	"\fQueueRelease\x12\x12\n" +
-	"\x04pool\x18\x01 \x01(\tR\x04pool\x12\x14\n" +
-	"\x05claim\x18\x02 \x01(\x04R\x05claim\"\xd8\x02\n" +
+	"TicketPick\x12\x14\n" +
+	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\x12\x12\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\",\n" +
+	"\x10QueueCommitReply\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"a\n" +
+	"\fQueueRelease\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1a\n" +
+	"\x05claim\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x05claim\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"\xd8\x02\n" +
 	"\bRoomJoin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
@@ -14509,9 +14970,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04code\x182 \x01(\tR\x04code\x12\x16\n" +
 	"\x06friend\x183 \x01(\tR\x06friend\x12*\n" +
 	"\x05quick\x184 \x01(\v2\x14.muster.v1.QuickJoinR\x05quick\x12,\n" +
-	"\x06others\x185 \x01(\v2\x14.muster.v1.LobbyListR\x06others\"\x92\x01\n" +
-	"\tQuickJoin\x12\x12\n" +
-	"\x04kind\x18\x01 \x01(\tR\x04kind\x120\n" +
+	"\x06others\x185 \x01(\v2\x14.muster.v1.LobbyListR\x06others\"\x98\x01\n" +
+	"\tQuickJoin\x12\x18\n" +
+	"\x04kind\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04kind\x120\n" +
 	"\afilters\x18\x02 \x03(\v2\x16.muster.v1.LobbyFilterR\afilters\x12\x12\n" +
 	"\x04sort\x18\x03 \x03(\tR\x04sort\x12+\n" +
 	"\x06create\x18\x04 \x01(\v2\x13.muster.v1.NewLobbyR\x06create\"t\n" +
@@ -14529,21 +14990,21 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\arunning\x18\b \x01(\bR\arunning\x12\x14\n" +
 	"\x05watch\x18\t \x01(\tR\x05watch\x12\x10\n" +
 	"\x03end\x18\n" +
-	" \x01(\bR\x03end\"K\n" +
-	"\vLobbyFilter\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\tR\x03key\x12\x0e\n" +
-	"\x02op\x18\x02 \x01(\tR\x02op\x12\x1a\n" +
-	"\x05value\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x05value\"}\n" +
+	" \x01(\bR\x03end\"U\n" +
+	"\vLobbyFilter\x12\x16\n" +
+	"\x03key\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03key\x12\x0e\n" +
+	"\x02op\x18\x02 \x01(\tR\x02op\x12\x1e\n" +
+	"\x05value\x18\x03 \x01(\tB\b\x88\xb5\x18\x01\xa8\xb5\x18\x01R\x05value\"}\n" +
 	"\tLobbyPage\x120\n" +
 	"\alobbies\x18\x01 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\tR\x04next\x12\x14\n" +
-	"\x05watch\x18\x04 \x01(\tR\x05watch\"\xc0\x02\n" +
-	"\vListedLobby\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1d\n" +
+	"\x05watch\x18\x04 \x01(\tR\x05watch\"\xd2\x02\n" +
+	"\vListedLobby\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12#\n" +
 	"\n" +
-	"created_at\x18\x02 \x01(\x04R\tcreatedAt\x12\x1a\n" +
-	"\bcapacity\x18\x03 \x01(\rR\bcapacity\x12\x14\n" +
+	"created_at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\tcreatedAt\x12 \n" +
+	"\bcapacity\x18\x03 \x01(\rB\x04\xa8\xb5\x18\x01R\bcapacity\x12\x14\n" +
 	"\x05taken\x18\x04 \x01(\rR\x05taken\x12\x12\n" +
 	"\x04free\x18\x05 \x01(\rR\x04free\x12*\n" +
 	"\x05types\x18\x06 \x03(\v2\x14.muster.v1.FreeSeatsR\x05types\x12\x14\n" +
@@ -14553,96 +15014,97 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x03ask\x18\n" +
 	" \x01(\bR\x03ask\x12\x14\n" +
 	"\x05build\x18\v \x01(\tR\x05build\x12\x1c\n" +
-	"\x06public\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\x06public\"3\n" +
-	"\tFreeSeats\x12\x12\n" +
-	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
-	"\x04free\x18\x02 \x01(\rR\x04free\";\n" +
-	"\bRoomQuit\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\"d\n" +
-	"\aRoomAdd\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
-	"\x04role\x18\x03 \x01(\tR\x04role\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x8f\x01\n" +
+	"\x06public\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\x06public\"9\n" +
+	"\tFreeSeats\x12\x18\n" +
+	"\x04type\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04type\x12\x12\n" +
+	"\x04free\x18\x02 \x01(\rR\x04free\"A\n" +
+	"\bRoomQuit\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\x8c\x01\n" +
+	"\aRoomAdd\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12.\n" +
+	"\x04role\x18\x03 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x9b\x01\n" +
 	"\n" +
-	"RoomRemove\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\x12\x10\n" +
+	"RoomRemove\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x10\n" +
 	"\x03ban\x18\x03 \x01(\bR\x03ban\x12\x14\n" +
 	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
-	"\x04term\x18\x1e \x01(\x04R\x04term\"S\n" +
+	"\x04term\x18\x1e \x01(\x04R\x04term\"Y\n" +
 	"\n" +
-	"LobbyReady\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"LobbyReady\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x14\n" +
-	"\x05ready\x18\x03 \x01(\bR\x05ready\"i\n" +
+	"\x05ready\x18\x03 \x01(\bR\x05ready\"o\n" +
 	"\n" +
-	"LobbyStart\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"LobbyStart\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x16\n" +
-	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\x85\x01\n" +
+	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\x8b\x01\n" +
 	"\n" +
-	"LobbyOwner\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"LobbyOwner\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04user\x18\x04 \x01(\tR\x04user\x12\x1e\n" +
 	"\n" +
 	"successors\x18\x05 \x03(\tR\n" +
-	"successors\"\xca\x01\n" +
-	"\vLobbyServer\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"successors\"\xd0\x01\n" +
+	"\vLobbyServer\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
 	"\x06launch\x18\x03 \x01(\tR\x06launch\x12\x18\n" +
 	"\aaddress\x18\x04 \x01(\tR\aaddress\x12\x18\n" +
 	"\x04data\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x1f\n" +
 	"\bbackfill\x18\x06 \x01(\rH\x00R\bbackfill\x88\x01\x01\x12\x10\n" +
 	"\x03end\x18\a \x01(\bR\x03endB\v\n" +
-	"\t_backfill\" \n" +
+	"\t_backfill\"&\n" +
 	"\n" +
-	"LobbyToken\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"\xc2\x01\n" +
-	"\tJoinToken\x12\x14\n" +
-	"\x05token\x18\x01 \x01(\tR\x05token\x12\x1d\n" +
+	"LobbyToken\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xe6\x01\n" +
+	"\tJoinToken\x12\x1a\n" +
+	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12#\n" +
 	"\n" +
-	"expires_at\x18\x02 \x01(\x04R\texpiresAt\x12\x12\n" +
-	"\x04room\x18\x03 \x01(\tR\x04room\x12\x16\n" +
-	"\x06launch\x18\x04 \x01(\tR\x06launch\x12\x12\n" +
-	"\x04user\x18\x05 \x01(\tR\x04user\x12\x12\n" +
-	"\x04seat\x18\x06 \x01(\x04R\x04seat\x12\x12\n" +
+	"expires_at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\texpiresAt\x12\x18\n" +
+	"\x04room\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
+	"\x06launch\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x06launch\x12\x18\n" +
+	"\x04user\x18\x05 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x18\n" +
+	"\x04seat\x18\x06 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04seat\x12\x12\n" +
 	"\x04type\x18\a \x01(\tR\x04type\x12\x18\n" +
-	"\aaddress\x18\b \x01(\tR\aaddress\"g\n" +
-	"\bRoomMute\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05users\x18\x02 \x03(\tR\x05users\x12\x14\n" +
+	"\aaddress\x18\b \x01(\tR\aaddress\"s\n" +
+	"\bRoomMute\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x14\n" +
 	"\x05until\x18\x03 \x01(\x04R\x05until\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x1d\n" +
-	"\aRoomEnd\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\"}\n" +
-	"\vRoomMembers\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"@\n" +
+	"\aRoomEnd\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\x83\x01\n" +
+	"\vRoomMembers\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x16\n" +
 	"\x06banned\x18\x04 \x01(\bR\x06banned\x12\x16\n" +
-	"\x06asking\x18\x05 \x01(\bR\x06asking\"W\n" +
-	"\x10RoomMembersReply\x12/\n" +
-	"\amembers\x18\x01 \x03(\v2\x15.muster.v1.RoomMemberR\amembers\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\tR\x04next\"\x8e\x01\n" +
+	"\x06asking\x18\x05 \x01(\bR\x06asking\"]\n" +
+	"\x10RoomMembersReply\x125\n" +
+	"\amembers\x18\x01 \x03(\v2\x15.muster.v1.RoomMemberB\x04\xa8\xb5\x18\x01R\amembers\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\xb0\x01\n" +
 	"\n" +
-	"RoomMember\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04role\x18\x02 \x01(\tR\x04role\x12\x14\n" +
+	"RoomMember\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12.\n" +
+	"\x04role\x18\x02 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x12\x14\n" +
 	"\x05since\x18\x03 \x01(\x04R\x05since\x12!\n" +
 	"\fbanned_until\x18\x04 \x01(\x04R\vbannedUntil\x12\x1f\n" +
 	"\vmuted_until\x18\x05 \x01(\x04R\n" +
-	"mutedUntil\"\xf0\x01\n" +
-	"\x04Send\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x18\n" +
-	"\x04body\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x19\n" +
+	"mutedUntil\"\x80\x02\n" +
+	"\x04Send\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12!\n" +
+	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x1c\n" +
+	"\x04body\x18\x03 \x01(\tB\b\x88\xb5\x18\x01\xa8\xb5\x18\x01R\x04body\x12\x19\n" +
 	"\breply_to\x18\x04 \x01(\x04R\areplyTo\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1a\n" +
 	"\bmentions\x18\x06 \x03(\tR\bmentions\x12\x18\n" +
@@ -14650,41 +15112,42 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04read\x18\b \x01(\x04R\x04read\x12\x12\n" +
 	"\x04open\x18\t \x01(\bR\x04open\x12\x10\n" +
 	"\x03due\x18\n" +
-	" \x01(\x04R\x03due\"f\n" +
+	" \x01(\x04R\x03due\"l\n" +
 	"\tSendReply\x12\x1b\n" +
 	"\tclient_id\x18\x01 \x01(\tR\bclientId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x0e\n" +
-	"\x02at\x18\x04 \x01(\x04R\x02at\"\x97\x01\n" +
+	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x14\n" +
+	"\x02at\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\"\xa7\x01\n" +
 	"\x04Edit\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
-	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x18\n" +
-	"\x04body\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12!\n" +
+	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x1c\n" +
+	"\x06offset\x18\x03 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x1c\n" +
+	"\x04body\x18\x04 \x01(\tB\b\x88\xb5\x18\x01\xa8\xb5\x18\x01R\x04body\x12\x12\n" +
 	"\x04user\x18\x06 \x01(\tR\x04user\x12\x18\n" +
-	"\apreview\x18\x05 \x01(\tR\apreview\"H\n" +
+	"\apreview\x18\x05 \x01(\tR\apreview\"k\n" +
 	"\x06Delete\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04user\x18\x03 \x01(\tR\x04user\"\x88\x01\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x94\x01\n" +
 	"\x05React\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x10\n" +
-	"\x03key\x18\x03 \x01(\tR\x03key\x12\x10\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x16\n" +
+	"\x03key\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\x03key\x12\x10\n" +
 	"\x03end\x18\x04 \x01(\bR\x03end\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1b\n" +
-	"\tclient_id\x18\x06 \x01(\tR\bclientId\"h\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientId\"n\n" +
 	"\aReacted\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x121\n" +
-	"\treactions\x18\x03 \x03(\v2\x13.muster.v1.ReactionR\treactions\"F\n" +
-	"\bReaction\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05count\x18\x02 \x01(\rR\x05count\x12\x12\n" +
-	"\x04mine\x18\x03 \x01(\bR\x04mine\"J\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x121\n" +
+	"\treactions\x18\x03 \x03(\v2\x13.muster.v1.ReactionR\treactions\"R\n" +
+	"\bReaction\x12\x16\n" +
+	"\x03key\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03key\x12\x1a\n" +
+	"\x05count\x18\x02 \x01(\rB\x04\xa8\xb5\x18\x01R\x05count\x12\x12\n" +
+	"\x04mine\x18\x03 \x01(\bR\x04mine\"P\n" +
 	"\bReceipts\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\"A\n" +
 	"\rReceiptsReply\x12\x1c\n" +
 	"\tdelivered\x18\x01 \x03(\tR\tdelivered\x12\x12\n" +
@@ -14692,22 +15155,23 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05Ticks\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\tdelivered\x18\x02 \x01(\x04R\tdelivered\x12\x12\n" +
-	"\x04read\x18\x03 \x01(\x04R\x04read\"~\n" +
+	"\x04read\x18\x03 \x01(\x04R\x04read\"\xa1\x01\n" +
 	"\x06Append\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x0e\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x12\n" +
 	"\x04text\x18\x04 \x01(\tR\x04text\x12\x10\n" +
 	"\x03end\x18\x05 \x01(\bR\x03end\x12\x12\n" +
-	"\x04user\x18\x06 \x01(\tR\x04user\"%\n" +
+	"\x04user\x18\x06 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\a \x01(\tR\bclientId\"%\n" +
 	"\vAppendReply\x12\x16\n" +
-	"\x06length\x18\x01 \x01(\x04R\x06length\"\\\n" +
+	"\x06length\x18\x01 \x01(\x04R\x06length\"n\n" +
 	"\n" +
-	"AppendPush\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x0e\n" +
-	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x12\n" +
-	"\x04text\x18\x04 \x01(\tR\x04text\"\x9a\x01\n" +
+	"AppendPush\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x0e\n" +
+	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x18\n" +
+	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\x9a\x01\n" +
 	"\tScheduled\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
@@ -14716,51 +15180,52 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x18\n" +
 	"\apreview\x18\x06 \x01(\tR\apreview\"I\n" +
 	"\x0eScheduledReply\x127\n" +
-	"\bmessages\x18\x01 \x03(\v2\x1b.muster.v1.ScheduledMessageR\bmessages\"O\n" +
-	"\x10ScheduledMessage\x12#\n" +
-	"\x04send\x18\x01 \x01(\v2\x0f.muster.v1.SendR\x04send\x12\x16\n" +
-	"\x06failed\x18\x02 \x01(\tR\x06failed\"j\n" +
+	"\bmessages\x18\x01 \x03(\v2\x1b.muster.v1.ScheduledMessageR\bmessages\"U\n" +
+	"\x10ScheduledMessage\x12)\n" +
+	"\x04send\x18\x01 \x01(\v2\x0f.muster.v1.SendB\x04\xa8\xb5\x18\x01R\x04send\x12\x16\n" +
+	"\x06failed\x18\x02 \x01(\tR\x06failed\"n\n" +
 	"\x04Cast\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x0e\n" +
-	"\x02to\x18\x03 \x01(\tR\x02to\x12\x18\n" +
-	"\x04body\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x12\n" +
-	"\x04user\x18\x05 \x01(\tR\x04user\"n\n" +
-	"\bCastPush\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x02to\x18\x03 \x01(\tR\x02to\x12\x1c\n" +
+	"\x04body\x18\x04 \x01(\tB\b\x88\xb5\x18\x01\xa8\xb5\x18\x01R\x04body\x12\x12\n" +
+	"\x04user\x18\x05 \x01(\tR\x04user\"x\n" +
+	"\bCastPush\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x10\n" +
 	"\x03key\x18\x03 \x01(\tR\x03key\x12\x0e\n" +
-	"\x02to\x18\x04 \x01(\tR\x02to\x12\x18\n" +
-	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\"\x9f\x01\n" +
-	"\aHistory\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x19\n" +
+	"\x02to\x18\x04 \x01(\tR\x02to\x12\x1c\n" +
+	"\x04body\x18\x05 \x01(\tB\b\x88\xb5\x18\x01\xa8\xb5\x18\x01R\x04body\"\xa5\x01\n" +
+	"\aHistory\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x19\n" +
 	"\x05after\x18\x02 \x01(\x04H\x00R\x05after\x88\x01\x01\x12\x16\n" +
 	"\x06before\x18\x03 \x01(\x04R\x06before\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x19\n" +
 	"\breply_to\x18\x06 \x01(\x04R\areplyToB\b\n" +
-	"\x06_after\"N\n" +
-	"\tHistories\x12+\n" +
-	"\x05rooms\x18\x01 \x03(\v2\x15.muster.v1.RoomOffsetR\x05rooms\x12\x14\n" +
-	"\x05limit\x18\x02 \x01(\rR\x05limit\"?\n" +
-	"\x0eHistoriesReply\x12-\n" +
-	"\x05pages\x18\x01 \x03(\v2\x17.muster.v1.HistoryReplyR\x05pages\"6\n" +
+	"\x06_after\"T\n" +
+	"\tHistories\x121\n" +
+	"\x05rooms\x18\x01 \x03(\v2\x15.muster.v1.RoomOffsetB\x04\xa8\xb5\x18\x01R\x05rooms\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\"E\n" +
+	"\x0eHistoriesReply\x123\n" +
+	"\x05pages\x18\x01 \x03(\v2\x17.muster.v1.HistoryReplyB\x04\xa8\xb5\x18\x01R\x05pages\"<\n" +
 	"\n" +
-	"RoomOffset\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05after\x18\x02 \x01(\x04R\x05after\"F\n" +
-	"\x04Read\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04user\x18\x03 \x01(\tR\x04user\"=\n" +
+	"RoomOffset\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
+	"\x05after\x18\x02 \x01(\x04R\x05after\"o\n" +
+	"\x04Read\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"=\n" +
 	"\rConversations\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x04R\x06before\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\"g\n" +
 	"\x12ConversationsReply\x12=\n" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\x89\x03\n" +
-	"\fConversation\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\x8f\x03\n" +
+	"\fConversation\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
 	"\x04head\x18\x03 \x01(\x04R\x04head\x12\x0e\n" +
 	"\x02at\x18\x04 \x01(\x04R\x02at\x12*\n" +
@@ -14779,35 +15244,36 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vmuted_until\x18\x01 \x01(\x04R\n" +
 	"mutedUntil\x12\x16\n" +
 	"\x06hidden\x18\x02 \x01(\bR\x06hidden\x12\x16\n" +
-	"\x06marked\x18\x03 \x01(\bR\x06marked\"\xbf\x01\n" +
-	"\x0fConversationSet\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12$\n" +
+	"\x06marked\x18\x03 \x01(\bR\x06marked\"\xe2\x01\n" +
+	"\x0fConversationSet\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12$\n" +
 	"\vmuted_until\x18\x02 \x01(\x04H\x00R\n" +
 	"mutedUntil\x88\x01\x01\x12\x1b\n" +
 	"\x06hidden\x18\x03 \x01(\bH\x01R\x06hidden\x88\x01\x01\x12\x1b\n" +
 	"\x06marked\x18\x04 \x01(\bH\x02R\x06marked\x88\x01\x01\x12\x12\n" +
-	"\x04user\x18\x05 \x01(\tR\x04userB\x0e\n" +
+	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientIdB\x0e\n" +
 	"\f_muted_untilB\t\n" +
 	"\a_hiddenB\t\n" +
-	"\a_marked\"\xb4\x02\n" +
-	"\fHistoryReply\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
-	"\x04from\x18\x03 \x01(\x04R\x04from\x12\x0e\n" +
+	"\a_marked\"\xcc\x02\n" +
+	"\fHistoryReply\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05epoch\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x05epoch\x12\x18\n" +
+	"\x04from\x18\x03 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04from\x12\x0e\n" +
 	"\x02to\x18\x04 \x01(\x04R\x02to\x122\n" +
 	"\bmessages\x18\x05 \x03(\v2\x16.muster.v1.RoomMessageR\bmessages\x12\x12\n" +
-	"\x04more\x18\x06 \x01(\bR\x04more\x12\x12\n" +
-	"\x04head\x18\a \x01(\x04R\x04head\x12\x14\n" +
+	"\x04more\x18\x06 \x01(\bR\x04more\x12\x18\n" +
+	"\x04head\x18\a \x01(\x04B\x04\xa8\xb5\x18\x01R\x04head\x12\x14\n" +
 	"\x05began\x18\b \x01(\x04R\x05began\x12\x14\n" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
-	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xe0\x05\n" +
-	"\vRoomMessage\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04from\x18\x03 \x01(\tR\x04from\x12\x0e\n" +
-	"\x02at\x18\x04 \x01(\x04R\x02at\x12\x1b\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xf2\x05\n" +
+	"\vRoomMessage\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
+	"\x04from\x18\x03 \x01(\tR\x04from\x12\x14\n" +
+	"\x02at\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x18\n" +
 	"\x04body\x18\x06 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x19\n" +
 	"\breply_to\x18\a \x01(\x04R\areplyTo\x12\x14\n" +
@@ -14833,104 +15299,109 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
-	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\x94\x01\n" +
-	"\fMemberChange\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1f\n" +
+	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xb6\x01\n" +
+	"\fMemberChange\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12.\n" +
+	"\x04role\x18\x02 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x12\x1f\n" +
 	"\vmuted_until\x18\x03 \x01(\x04R\n" +
 	"mutedUntil\x12#\n" +
 	"\x04seat\x18\x04 \x01(\v2\x0f.muster.v1.SeatR\x04seat\x12\x16\n" +
-	"\x06reason\x18\x05 \x01(\tR\x06reason\"5\n" +
-	"\aContact\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
-	"\x06action\x18\x02 \x01(\tR\x06action\"?\n" +
-	"\fContactReply\x12/\n" +
-	"\acontact\x18\x01 \x01(\v2\x15.muster.v1.ContactRowR\acontact\"6\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\"\x8b\x01\n" +
+	"\aContact\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12I\n" +
+	"\x06action\x18\x02 \x01(\tB1\xa8\xb5\x18\x01\xb2\xb5\x18)subscribe approve deny unsubscribe removeR\x06action\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"E\n" +
+	"\fContactReply\x125\n" +
+	"\acontact\x18\x01 \x01(\v2\x15.muster.v1.ContactRowB\x04\xa8\xb5\x18\x01R\acontact\"6\n" +
 	"\bContacts\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\"V\n" +
 	"\rContactsReply\x121\n" +
 	"\bcontacts\x18\x01 \x03(\v2\x15.muster.v1.ContactRowR\bcontacts\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\xba\x01\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\xd7\x01\n" +
 	"\n" +
-	"ContactRow\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\"\n" +
-	"\fsubscription\x18\x02 \x01(\tR\fsubscription\x12\x1f\n" +
+	"ContactRow\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x129\n" +
+	"\fsubscription\x18\x02 \x01(\tB\x15\xb2\xb5\x18\x11none to from bothR\fsubscription\x12\x1f\n" +
 	"\vpending_out\x18\x03 \x01(\bR\n" +
 	"pendingOut\x12\x1d\n" +
 	"\n" +
 	"pending_in\x18\x04 \x01(\bR\tpendingIn\x12\x1a\n" +
 	"\bapproved\x18\x05 \x01(\bR\bapproved\x12\x18\n" +
-	"\ablocked\x18\x06 \x01(\bR\ablocked\"1\n" +
+	"\ablocked\x18\x06 \x01(\bR\ablocked\"N\n" +
 	"\x05Block\x12\x10\n" +
 	"\x03add\x18\x01 \x03(\tR\x03add\x12\x16\n" +
-	"\x06remove\x18\x02 \x03(\tR\x06remove\"\xbf\x01\n" +
-	"\aPublish\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x18\n" +
-	"\x04body\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x14\n" +
-	"\x05class\x18\x04 \x01(\tR\x05class\x12\x15\n" +
+	"\x06remove\x18\x02 \x03(\tR\x06remove\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"\x85\x02\n" +
+	"\aPublish\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12!\n" +
+	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x18\n" +
+	"\x04body\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x122\n" +
+	"\x05class\x18\x04 \x01(\tB\x1c\xb2\xb5\x18\x18critical normal presenceR\x05class\x12\x15\n" +
 	"\x06ttl_ms\x18\x05 \x01(\x04R\x05ttlMs\x12!\n" +
-	"\fcollapse_key\x18\x06 \x01(\tR\vcollapseKey\x12\x19\n" +
-	"\back_mode\x18\a \x01(\tR\aackMode\";\n" +
-	"\fPublishReply\x12\x1b\n" +
-	"\tclient_id\x18\x01 \x01(\tR\bclientId\x12\x0e\n" +
-	"\x02at\x18\x02 \x01(\x04R\x02at\"]\n" +
+	"\fcollapse_key\x18\x06 \x01(\tR\vcollapseKey\x125\n" +
+	"\back_mode\x18\a \x01(\tB\x1a\xb2\xb5\x18\x16each_device any_deviceR\aackMode\"G\n" +
+	"\fPublishReply\x12!\n" +
+	"\tclient_id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x14\n" +
+	"\x02at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\"z\n" +
 	"\x03Ack\x12\x16\n" +
 	"\x06outbox\x18\x01 \x01(\x04R\x06outbox\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12(\n" +
-	"\x05rooms\x18\x03 \x03(\v2\x12.muster.v1.RoomAckR\x05rooms\"5\n" +
-	"\aRoomAck\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"_\n" +
+	"\x05rooms\x18\x03 \x03(\v2\x12.muster.v1.RoomAckR\x05rooms\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"A\n" +
+	"\aRoomAck\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\"\x82\x01\n" +
 	"\n" +
-	"NotifyWhen\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
+	"NotifyWhen\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12\x15\n" +
 	"\x06ttl_ms\x18\x03 \x01(\x04R\x05ttlMs\x12\x10\n" +
-	"\x03end\x18\x04 \x01(\bR\x03end\"R\n" +
+	"\x03end\x18\x04 \x01(\bR\x03end\x12\x1b\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"o\n" +
 	"\x06Device\x12\x1a\n" +
 	"\bprovider\x18\x01 \x01(\tR\bprovider\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x16\n" +
-	"\x06forget\x18\x03 \x01(\bR\x06forget\"\f\n" +
+	"\x06forget\x18\x03 \x01(\bR\x06forget\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\f\n" +
 	"\n" +
-	"WebpushKey\"#\n" +
-	"\x0fWebpushKeyReply\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\tR\x03key\"\xa6\x01\n" +
+	"WebpushKey\")\n" +
+	"\x0fWebpushKeyReply\x12\x16\n" +
+	"\x03key\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03key\"\xac\x01\n" +
 	"\n" +
-	"OutboxPush\x12\x14\n" +
-	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x12\n" +
+	"OutboxPush\x12\x1a\n" +
+	"\x05epoch\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05epoch\x12\x12\n" +
 	"\x04head\x18\x02 \x01(\x04R\x04head\x120\n" +
 	"\aentries\x18\x03 \x03(\v2\x16.muster.v1.OutboxEntryR\aentries\x12&\n" +
 	"\x03gap\x18\x04 \x01(\v2\x14.muster.v1.OutboxGapR\x03gap\x12\x14\n" +
-	"\x05reset\x18\x05 \x01(\bR\x05reset\"G\n" +
-	"\tOutboxGap\x12\x12\n" +
-	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
-	"\x02to\x18\x02 \x01(\x04R\x02to\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"\xec\x01\n" +
-	"\vOutboxEntry\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
-	"\x04from\x18\x03 \x01(\tR\x04from\x12\x12\n" +
-	"\x04type\x18\x04 \x01(\tR\x04type\x12\x14\n" +
-	"\x05class\x18\x05 \x01(\tR\x05class\x12\x0e\n" +
-	"\x02at\x18\x06 \x01(\x04R\x02at\x12\x1d\n" +
+	"\x05reset\x18\x05 \x01(\bR\x05reset\"\x80\x01\n" +
+	"\tOutboxGap\x12\x18\n" +
+	"\x04from\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04from\x12\x14\n" +
+	"\x02to\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02to\x12C\n" +
+	"\x06reason\x18\x03 \x01(\tB+\xa8\xb5\x18\x01\xb2\xb5\x18#acked ttl collapsed overflow purgedR\x06reason\"\xac\x02\n" +
+	"\vOutboxEntry\x12\x1c\n" +
+	"\x06offset\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12!\n" +
+	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x12\n" +
+	"\x04from\x18\x03 \x01(\tR\x04from\x12\x18\n" +
+	"\x04type\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04type\x126\n" +
+	"\x05class\x18\x05 \x01(\tB \xa8\xb5\x18\x01\xb2\xb5\x18\x18critical normal presenceR\x05class\x12\x14\n" +
+	"\x02at\x18\x06 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\x12#\n" +
 	"\n" +
-	"expires_at\x18\a \x01(\x04R\texpiresAt\x12!\n" +
+	"expires_at\x18\a \x01(\x04B\x04\xa8\xb5\x18\x01R\texpiresAt\x12!\n" +
 	"\fcollapse_key\x18\b \x01(\tR\vcollapseKey\x12\x18\n" +
-	"\x04body\x18\t \x01(\tB\x04\x88\xb5\x18\x01R\x04body\"\x7f\n" +
-	"\bOccupant\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12&\n" +
-	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateR\x05state\x12\x18\n" +
+	"\x04body\x18\t \x01(\tB\x04\x88\xb5\x18\x01R\x04body\"\x8b\x01\n" +
+	"\bOccupant\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12,\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateB\x04\xa8\xb5\x18\x01R\x05state\x12\x18\n" +
 	"\x04info\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x04info\x12\x1d\n" +
 	"\n" +
 	"entered_at\x18\x04 \x01(\x04R\tenteredAt\"c\n" +
 	"\vDeviceState\x12,\n" +
 	"\x05class\x18\x01 \x01(\x0e2\x16.muster.v1.DeviceClassR\x05class\x12&\n" +
-	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateR\x05state\"\xc5\x03\n" +
-	"\bPresence\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12&\n" +
-	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateR\x05state\x12\x10\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateR\x05state\"\xd1\x03\n" +
+	"\bPresence\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12,\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x10.muster.v1.StateB\x04\xa8\xb5\x18\x01R\x05state\x12\x10\n" +
 	"\x03ver\x18\x03 \x03(\x04R\x03ver\x12\x19\n" +
 	"\bsince_at\x18\x04 \x01(\x04R\asinceAt\x12 \n" +
 	"\flast_seen_at\x18\x05 \x01(\x04R\n" +
@@ -14949,37 +15420,37 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bpresence\x18\x01 \x01(\v2\x13.muster.v1.PresenceR\bpresence\x12\x1c\n" +
 	"\tinvisible\x18\x02 \x01(\bR\tinvisible\x12(\n" +
 	"\x06claims\x18\x03 \x03(\v2\x10.muster.v1.ClaimR\x06claims\x12/\n" +
-	"\baudience\x18\x04 \x01(\v2\x13.muster.v1.AudienceR\baudience\"s\n" +
+	"\baudience\x18\x04 \x01(\v2\x13.muster.v1.AudienceR\baudience\"\x8f\x01\n" +
 	"\n" +
-	"TypingPush\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04room\x18\x02 \x01(\tR\x04room\x12\x12\n" +
-	"\x04kind\x18\x03 \x01(\tR\x04kind\x12\x12\n" +
+	"TypingPush\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x12\n" +
+	"\x04room\x18\x02 \x01(\tR\x04room\x12(\n" +
+	"\x04kind\x18\x03 \x01(\tB\x14\xb2\xb5\x18\x10text audio videoR\x04kind\x12\x12\n" +
 	"\x04stop\x18\x04 \x01(\bR\x04stop\x12\x15\n" +
-	"\x06ttl_ms\x18\x05 \x01(\x04R\x05ttlMs\"\xef\x01\n" +
-	"\bRoomPush\x12\x12\n" +
-	"\x04room\x18\x01 \x01(\tR\x04room\x12\x10\n" +
+	"\x06ttl_ms\x18\x05 \x01(\x04R\x05ttlMs\"\x8e\x02\n" +
+	"\bRoomPush\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x12)\n" +
 	"\x05enter\x18\x03 \x03(\v2\x13.muster.v1.OccupantR\x05enter\x12+\n" +
 	"\x06update\x18\x04 \x03(\v2\x13.muster.v1.OccupantR\x06update\x12)\n" +
 	"\x05leave\x18\x05 \x03(\v2\x13.muster.v1.RoomLeftR\x05leave\x12\x14\n" +
 	"\x05count\x18\x06 \x01(\rR\x05count\x12\x10\n" +
-	"\x03all\x18\a \x01(\bR\x03all\x12\x12\n" +
-	"\x04mode\x18\b \x01(\tR\x04mode\"N\n" +
-	"\bRoomLeft\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12.\n" +
-	"\x06reason\x18\x02 \x01(\x0e2\x16.muster.v1.LeaveReasonR\x06reason\"a\n" +
-	"\rReconnectPush\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\rR\x04code\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\x12$\n" +
-	"\x0eretry_after_ms\x18\x03 \x01(\x04R\fretryAfterMs\"\x80\x01\n" +
-	"\x0eDisconnectPush\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\rR\x04code\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x1c\n" +
+	"\x03all\x18\a \x01(\bR\x03all\x12+\n" +
+	"\x04mode\x18\b \x01(\tB\x17\xb2\xb5\x18\x13full merged countedR\x04mode\"T\n" +
+	"\bRoomLeft\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12.\n" +
+	"\x06reason\x18\x02 \x01(\x0e2\x16.muster.v1.LeaveReasonR\x06reason\"m\n" +
+	"\rReconnectPush\x12\x18\n" +
+	"\x04code\x18\x01 \x01(\rB\x04\xa8\xb5\x18\x01R\x04code\x12\x1c\n" +
+	"\x06reason\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x06reason\x12$\n" +
+	"\x0eretry_after_ms\x18\x03 \x01(\x04R\fretryAfterMs\"\x8c\x01\n" +
+	"\x0eDisconnectPush\x12\x18\n" +
+	"\x04code\x18\x01 \x01(\rB\x04\xa8\xb5\x18\x01R\x04code\x12\x1c\n" +
+	"\x06reason\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x06reason\x12\x1c\n" +
 	"\treconnect\x18\x03 \x01(\bR\treconnect\x12$\n" +
-	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\",\n" +
-	"\x12SessionRevokedPush\x12\x16\n" +
-	"\x06reason\x18\x01 \x01(\tR\x06reason\"\xff\x06\n" +
+	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\"2\n" +
+	"\x12SessionRevokedPush\x12\x1c\n" +
+	"\x06reason\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x06reason\"\xff\x06\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -15034,7 +15505,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0fBUCKET_LONG_AGO\x10\x04::\n" +
 	"\braw_json\x12\x1d.google.protobuf.FieldOptions\x18ц\x03 \x01(\bR\arawJson:<\n" +
 	"\tas_object\x12\x1d.google.protobuf.FieldOptions\x18҆\x03 \x01(\bR\basObject:K\n" +
-	"\x04spec\x12\x1d.google.protobuf.FieldOptions\x18ӆ\x03 \x01(\v2\x16.muster.v1.CommandSpecR\x04specB\x15Z\x13muster/clients/wireb\x06proto3"
+	"\x04spec\x12\x1d.google.protobuf.FieldOptions\x18ӆ\x03 \x01(\v2\x16.muster.v1.CommandSpecR\x04spec:E\n" +
+	"\x04http\x12\x1d.google.protobuf.FieldOptions\x18Ԇ\x03 \x03(\v2\x10.muster.v1.RouteR\x04http:;\n" +
+	"\brequired\x12\x1d.google.protobuf.FieldOptions\x18Ն\x03 \x01(\bR\brequired:7\n" +
+	"\x06values\x12\x1d.google.protobuf.FieldOptions\x18ֆ\x03 \x01(\tR\x06valuesB\x15Z\x13muster/clients/wireb\x06proto3"
 
 var (
 	file_clients_wire_muster_proto_rawDescOnce sync.Once
@@ -15048,8 +15522,8 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 	return file_clients_wire_muster_proto_rawDescData
 }
 
-var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 141)
+var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 142)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -15058,396 +15532,403 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(CommandSpec_Owner)(0),            // 4: muster.v1.CommandSpec.Owner
 	(CommandSpec_Permission)(0),       // 5: muster.v1.CommandSpec.Permission
 	(CommandSpec_Retry)(0),            // 6: muster.v1.CommandSpec.Retry
-	(*CommandSpec)(nil),               // 7: muster.v1.CommandSpec
-	(*Command)(nil),                   // 8: muster.v1.Command
-	(*Reply)(nil),                     // 9: muster.v1.Reply
-	(*Empty)(nil),                     // 10: muster.v1.Empty
-	(*Error)(nil),                     // 11: muster.v1.Error
-	(*Connect)(nil),                   // 12: muster.v1.Connect
-	(*OutboxPosition)(nil),            // 13: muster.v1.OutboxPosition
-	(*ConnectReply)(nil),              // 14: muster.v1.ConnectReply
-	(*Refresh)(nil),                   // 15: muster.v1.Refresh
-	(*RefreshReply)(nil),              // 16: muster.v1.RefreshReply
-	(*Bye)(nil),                       // 17: muster.v1.Bye
-	(*Ping)(nil),                      // 18: muster.v1.Ping
-	(*PingReply)(nil),                 // 19: muster.v1.PingReply
-	(*Watch)(nil),                     // 20: muster.v1.Watch
-	(*WatchReply)(nil),                // 21: muster.v1.WatchReply
-	(*Query)(nil),                     // 22: muster.v1.Query
-	(*QueryReply)(nil),                // 23: muster.v1.QueryReply
-	(*Status)(nil),                    // 24: muster.v1.Status
-	(*Claim)(nil),                     // 25: muster.v1.Claim
-	(*ClaimEnd)(nil),                  // 26: muster.v1.ClaimEnd
-	(*Activity)(nil),                  // 27: muster.v1.Activity
-	(*ClientState)(nil),               // 28: muster.v1.ClientState
-	(*Rule)(nil),                      // 29: muster.v1.Rule
-	(*Audience)(nil),                  // 30: muster.v1.Audience
-	(*Grant)(nil),                     // 31: muster.v1.Grant
-	(*Typing)(nil),                    // 32: muster.v1.Typing
-	(*RoomEnter)(nil),                 // 33: muster.v1.RoomEnter
-	(*RoomEnterReply)(nil),            // 34: muster.v1.RoomEnterReply
-	(*RoomLeave)(nil),                 // 35: muster.v1.RoomLeave
-	(*RoomWindow)(nil),                // 36: muster.v1.RoomWindow
-	(*RoomWindowReply)(nil),           // 37: muster.v1.RoomWindowReply
-	(*RoomCreate)(nil),                // 38: muster.v1.RoomCreate
-	(*RoomGet)(nil),                   // 39: muster.v1.RoomGet
-	(*RoomState)(nil),                 // 40: muster.v1.RoomState
-	(*RoomDocument)(nil),              // 41: muster.v1.RoomDocument
-	(*RoomSet)(nil),                   // 42: muster.v1.RoomSet
-	(*RoomSettings)(nil),              // 43: muster.v1.RoomSettings
-	(*LobbySettings)(nil),             // 44: muster.v1.LobbySettings
-	(*SeatType)(nil),                  // 45: muster.v1.SeatType
-	(*MemberData)(nil),                // 46: muster.v1.MemberData
-	(*LobbySeat)(nil),                 // 47: muster.v1.LobbySeat
-	(*Move)(nil),                      // 48: muster.v1.Move
-	(*LobbyReserve)(nil),              // 49: muster.v1.LobbyReserve
-	(*LobbyInvite)(nil),               // 50: muster.v1.LobbyInvite
-	(*Lobby)(nil),                     // 51: muster.v1.Lobby
-	(*Seat)(nil),                      // 52: muster.v1.Seat
-	(*LobbyMatch)(nil),                // 53: muster.v1.LobbyMatch
-	(*LobbyMine)(nil),                 // 54: muster.v1.LobbyMine
-	(*LobbyMineReply)(nil),            // 55: muster.v1.LobbyMineReply
-	(*OwnSeat)(nil),                   // 56: muster.v1.OwnSeat
-	(*QueueJoin)(nil),                 // 57: muster.v1.QueueJoin
-	(*QueueLeave)(nil),                // 58: muster.v1.QueueLeave
-	(*Ticket)(nil),                    // 59: muster.v1.Ticket
-	(*QueueClaim)(nil),                // 60: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 61: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 62: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 63: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 64: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 65: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 66: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 67: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 68: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 69: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 70: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 71: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 72: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 73: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 74: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 75: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 76: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 77: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 78: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 79: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 80: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 81: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 82: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 83: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 84: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 85: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 86: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 87: muster.v1.RoomMember
-	(*Send)(nil),                      // 88: muster.v1.Send
-	(*SendReply)(nil),                 // 89: muster.v1.SendReply
-	(*Edit)(nil),                      // 90: muster.v1.Edit
-	(*Delete)(nil),                    // 91: muster.v1.Delete
-	(*React)(nil),                     // 92: muster.v1.React
-	(*Reacted)(nil),                   // 93: muster.v1.Reacted
-	(*Reaction)(nil),                  // 94: muster.v1.Reaction
-	(*Receipts)(nil),                  // 95: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 96: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 97: muster.v1.Ticks
-	(*Append)(nil),                    // 98: muster.v1.Append
-	(*AppendReply)(nil),               // 99: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 100: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 101: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 102: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 103: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 104: muster.v1.Cast
-	(*CastPush)(nil),                  // 105: muster.v1.CastPush
-	(*History)(nil),                   // 106: muster.v1.History
-	(*Histories)(nil),                 // 107: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 108: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 109: muster.v1.RoomOffset
-	(*Read)(nil),                      // 110: muster.v1.Read
-	(*Conversations)(nil),             // 111: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 112: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 113: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 114: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 115: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 116: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 117: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 118: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 119: muster.v1.MemberChange
-	(*Contact)(nil),                   // 120: muster.v1.Contact
-	(*ContactReply)(nil),              // 121: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 122: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 123: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 124: muster.v1.ContactRow
-	(*Block)(nil),                     // 125: muster.v1.Block
-	(*Publish)(nil),                   // 126: muster.v1.Publish
-	(*PublishReply)(nil),              // 127: muster.v1.PublishReply
-	(*Ack)(nil),                       // 128: muster.v1.Ack
-	(*RoomAck)(nil),                   // 129: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 130: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 131: muster.v1.Device
-	(*WebpushKey)(nil),                // 132: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 133: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 134: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 135: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 136: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 137: muster.v1.Occupant
-	(*DeviceState)(nil),               // 138: muster.v1.DeviceState
-	(*Presence)(nil),                  // 139: muster.v1.Presence
-	(*Self)(nil),                      // 140: muster.v1.Self
-	(*TypingPush)(nil),                // 141: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 142: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 143: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 144: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 145: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 146: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 147: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 148: google.protobuf.FieldOptions
+	(Route_Body)(0),                   // 7: muster.v1.Route.Body
+	(*CommandSpec)(nil),               // 8: muster.v1.CommandSpec
+	(*Route)(nil),                     // 9: muster.v1.Route
+	(*Command)(nil),                   // 10: muster.v1.Command
+	(*Reply)(nil),                     // 11: muster.v1.Reply
+	(*Empty)(nil),                     // 12: muster.v1.Empty
+	(*Error)(nil),                     // 13: muster.v1.Error
+	(*Connect)(nil),                   // 14: muster.v1.Connect
+	(*OutboxPosition)(nil),            // 15: muster.v1.OutboxPosition
+	(*ConnectReply)(nil),              // 16: muster.v1.ConnectReply
+	(*Refresh)(nil),                   // 17: muster.v1.Refresh
+	(*RefreshReply)(nil),              // 18: muster.v1.RefreshReply
+	(*Bye)(nil),                       // 19: muster.v1.Bye
+	(*Ping)(nil),                      // 20: muster.v1.Ping
+	(*PingReply)(nil),                 // 21: muster.v1.PingReply
+	(*Watch)(nil),                     // 22: muster.v1.Watch
+	(*WatchReply)(nil),                // 23: muster.v1.WatchReply
+	(*Query)(nil),                     // 24: muster.v1.Query
+	(*QueryReply)(nil),                // 25: muster.v1.QueryReply
+	(*Status)(nil),                    // 26: muster.v1.Status
+	(*Claim)(nil),                     // 27: muster.v1.Claim
+	(*ClaimEnd)(nil),                  // 28: muster.v1.ClaimEnd
+	(*Activity)(nil),                  // 29: muster.v1.Activity
+	(*ClientState)(nil),               // 30: muster.v1.ClientState
+	(*Rule)(nil),                      // 31: muster.v1.Rule
+	(*Audience)(nil),                  // 32: muster.v1.Audience
+	(*Grant)(nil),                     // 33: muster.v1.Grant
+	(*Typing)(nil),                    // 34: muster.v1.Typing
+	(*RoomEnter)(nil),                 // 35: muster.v1.RoomEnter
+	(*RoomEnterReply)(nil),            // 36: muster.v1.RoomEnterReply
+	(*RoomLeave)(nil),                 // 37: muster.v1.RoomLeave
+	(*RoomWindow)(nil),                // 38: muster.v1.RoomWindow
+	(*RoomWindowReply)(nil),           // 39: muster.v1.RoomWindowReply
+	(*RoomCreate)(nil),                // 40: muster.v1.RoomCreate
+	(*RoomGet)(nil),                   // 41: muster.v1.RoomGet
+	(*RoomState)(nil),                 // 42: muster.v1.RoomState
+	(*RoomDocument)(nil),              // 43: muster.v1.RoomDocument
+	(*RoomSet)(nil),                   // 44: muster.v1.RoomSet
+	(*RoomSettings)(nil),              // 45: muster.v1.RoomSettings
+	(*LobbySettings)(nil),             // 46: muster.v1.LobbySettings
+	(*SeatType)(nil),                  // 47: muster.v1.SeatType
+	(*MemberData)(nil),                // 48: muster.v1.MemberData
+	(*LobbySeat)(nil),                 // 49: muster.v1.LobbySeat
+	(*Move)(nil),                      // 50: muster.v1.Move
+	(*LobbyReserve)(nil),              // 51: muster.v1.LobbyReserve
+	(*LobbyInvite)(nil),               // 52: muster.v1.LobbyInvite
+	(*Lobby)(nil),                     // 53: muster.v1.Lobby
+	(*Seat)(nil),                      // 54: muster.v1.Seat
+	(*LobbyMatch)(nil),                // 55: muster.v1.LobbyMatch
+	(*LobbyMine)(nil),                 // 56: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 57: muster.v1.LobbyMineReply
+	(*OwnSeat)(nil),                   // 58: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 59: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 60: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 61: muster.v1.Ticket
+	(*QueueClaim)(nil),                // 62: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 63: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 64: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 65: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 66: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 67: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 68: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 69: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 70: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 71: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 72: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 73: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 74: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 75: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 76: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 77: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 78: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 79: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 80: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 81: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 82: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 83: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 84: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 85: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 86: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 87: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 88: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 89: muster.v1.RoomMember
+	(*Send)(nil),                      // 90: muster.v1.Send
+	(*SendReply)(nil),                 // 91: muster.v1.SendReply
+	(*Edit)(nil),                      // 92: muster.v1.Edit
+	(*Delete)(nil),                    // 93: muster.v1.Delete
+	(*React)(nil),                     // 94: muster.v1.React
+	(*Reacted)(nil),                   // 95: muster.v1.Reacted
+	(*Reaction)(nil),                  // 96: muster.v1.Reaction
+	(*Receipts)(nil),                  // 97: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 98: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 99: muster.v1.Ticks
+	(*Append)(nil),                    // 100: muster.v1.Append
+	(*AppendReply)(nil),               // 101: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 102: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 103: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 104: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 105: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 106: muster.v1.Cast
+	(*CastPush)(nil),                  // 107: muster.v1.CastPush
+	(*History)(nil),                   // 108: muster.v1.History
+	(*Histories)(nil),                 // 109: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 110: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 111: muster.v1.RoomOffset
+	(*Read)(nil),                      // 112: muster.v1.Read
+	(*Conversations)(nil),             // 113: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 114: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 115: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 116: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 117: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 118: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 119: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 120: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 121: muster.v1.MemberChange
+	(*Contact)(nil),                   // 122: muster.v1.Contact
+	(*ContactReply)(nil),              // 123: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 124: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 125: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 126: muster.v1.ContactRow
+	(*Block)(nil),                     // 127: muster.v1.Block
+	(*Publish)(nil),                   // 128: muster.v1.Publish
+	(*PublishReply)(nil),              // 129: muster.v1.PublishReply
+	(*Ack)(nil),                       // 130: muster.v1.Ack
+	(*RoomAck)(nil),                   // 131: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 132: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 133: muster.v1.Device
+	(*WebpushKey)(nil),                // 134: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 135: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 136: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 137: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 138: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 139: muster.v1.Occupant
+	(*DeviceState)(nil),               // 140: muster.v1.DeviceState
+	(*Presence)(nil),                  // 141: muster.v1.Presence
+	(*Self)(nil),                      // 142: muster.v1.Self
+	(*TypingPush)(nil),                // 143: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 144: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 145: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 146: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 147: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 148: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 149: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 150: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
 	5,   // 1: muster.v1.CommandSpec.permission:type_name -> muster.v1.CommandSpec.Permission
 	6,   // 2: muster.v1.CommandSpec.retry:type_name -> muster.v1.CommandSpec.Retry
-	12,  // 3: muster.v1.Command.connect:type_name -> muster.v1.Connect
-	15,  // 4: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
-	17,  // 5: muster.v1.Command.bye:type_name -> muster.v1.Bye
-	18,  // 6: muster.v1.Command.ping:type_name -> muster.v1.Ping
-	20,  // 7: muster.v1.Command.watch:type_name -> muster.v1.Watch
-	22,  // 8: muster.v1.Command.query:type_name -> muster.v1.Query
-	24,  // 9: muster.v1.Command.status:type_name -> muster.v1.Status
-	25,  // 10: muster.v1.Command.claim:type_name -> muster.v1.Claim
-	26,  // 11: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
-	27,  // 12: muster.v1.Command.activity:type_name -> muster.v1.Activity
-	28,  // 13: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
-	30,  // 14: muster.v1.Command.audience:type_name -> muster.v1.Audience
-	32,  // 15: muster.v1.Command.typing:type_name -> muster.v1.Typing
-	33,  // 16: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
-	35,  // 17: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
-	36,  // 18: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	120, // 19: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	122, // 20: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	125, // 21: muster.v1.Command.block:type_name -> muster.v1.Block
-	126, // 22: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	128, // 23: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	130, // 24: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	131, // 25: muster.v1.Command.device:type_name -> muster.v1.Device
-	38,  // 26: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
-	39,  // 27: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	88,  // 28: muster.v1.Command.send:type_name -> muster.v1.Send
-	106, // 29: muster.v1.Command.history:type_name -> muster.v1.History
-	66,  // 30: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	74,  // 31: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	75,  // 32: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	76,  // 33: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	85,  // 34: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	110, // 35: muster.v1.Command.read:type_name -> muster.v1.Read
-	111, // 36: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	115, // 37: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
-	42,  // 38: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	84,  // 39: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	90,  // 40: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	91,  // 41: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	104, // 42: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	107, // 43: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	92,  // 44: muster.v1.Command.react:type_name -> muster.v1.React
-	95,  // 45: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	98,  // 46: muster.v1.Command.append:type_name -> muster.v1.Append
-	101, // 47: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	83,  // 48: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	77,  // 49: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	78,  // 50: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	79,  // 51: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	80,  // 52: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	81,  // 53: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	47,  // 54: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	49,  // 55: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	50,  // 56: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	132, // 57: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	69,  // 58: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	54,  // 59: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	57,  // 60: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	58,  // 61: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	60,  // 62: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	62,  // 63: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	65,  // 64: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	11,  // 65: muster.v1.Reply.error:type_name -> muster.v1.Error
-	14,  // 66: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	16,  // 67: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	10,  // 68: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	19,  // 69: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	21,  // 70: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	23,  // 71: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	10,  // 72: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	10,  // 73: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	10,  // 74: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	10,  // 75: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	10,  // 76: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	10,  // 77: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	10,  // 78: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	34,  // 79: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	10,  // 80: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	37,  // 81: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	121, // 82: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	123, // 83: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	10,  // 84: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	127, // 85: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	10,  // 86: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	10,  // 87: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	10,  // 88: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	147, // 89: muster.v1.Reply.push:type_name -> muster.v1.Push
-	40,  // 90: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	40,  // 91: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	89,  // 92: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	116, // 93: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	40,  // 94: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	10,  // 95: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	40,  // 96: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	40,  // 97: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	86,  // 98: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	113, // 99: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	112, // 100: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	10,  // 101: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	40,  // 102: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	10,  // 103: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	89,  // 104: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	89,  // 105: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	10,  // 106: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	108, // 107: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	93,  // 108: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	96,  // 109: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	99,  // 110: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	102, // 111: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	10,  // 112: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	40,  // 113: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	40,  // 114: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	40,  // 115: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	40,  // 116: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	82,  // 117: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	10,  // 118: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	40,  // 119: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	10,  // 120: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	133, // 121: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	71,  // 122: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	55,  // 123: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	59,  // 124: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	10,  // 125: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	61,  // 126: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	64,  // 127: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	10,  // 128: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	72,  // 129: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 130: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	33,  // 131: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	13,  // 132: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	139, // 133: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	34,  // 134: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	140, // 135: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	134, // 136: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	112, // 137: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	139, // 138: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	139, // 139: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	29,  // 140: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	29,  // 141: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	29,  // 142: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	29,  // 143: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	29,  // 144: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	29,  // 145: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	29,  // 146: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	31,  // 147: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	29,  // 148: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	137, // 149: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	11,  // 150: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	137, // 151: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	43,  // 152: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	41,  // 153: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	46,  // 154: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	43,  // 155: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	41,  // 156: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	51,  // 157: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	43,  // 158: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	41,  // 159: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	44,  // 160: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	45,  // 161: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	48,  // 162: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	46,  // 163: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	52,  // 164: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	53,  // 165: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	56,  // 166: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	59,  // 167: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	59,  // 168: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	63,  // 169: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	46,  // 170: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	67,  // 171: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	69,  // 172: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	70,  // 173: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	68,  // 174: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	43,  // 175: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	41,  // 176: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	70,  // 177: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	72,  // 178: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	73,  // 179: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	87,  // 180: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	94,  // 181: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	103, // 182: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	88,  // 183: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	109, // 184: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	116, // 185: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	113, // 186: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	117, // 187: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	114, // 188: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	97,  // 189: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	117, // 190: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	11,  // 191: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	97,  // 192: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	119, // 193: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	118, // 194: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	94,  // 195: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	93,  // 196: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	51,  // 197: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	43,  // 198: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	41,  // 199: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	52,  // 200: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	124, // 201: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	124, // 202: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	129, // 203: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	136, // 204: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	135, // 205: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 206: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 207: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 208: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 209: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 210: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	138, // 211: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 212: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	139, // 213: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	25,  // 214: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	30,  // 215: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	137, // 216: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	137, // 217: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	143, // 218: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 219: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	139, // 220: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	140, // 221: muster.v1.Push.self:type_name -> muster.v1.Self
-	141, // 222: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	142, // 223: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	144, // 224: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	145, // 225: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	146, // 226: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	134, // 227: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	124, // 228: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	117, // 229: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	113, // 230: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	105, // 231: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	97,  // 232: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	93,  // 233: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	100, // 234: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	71,  // 235: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	59,  // 236: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	148, // 237: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	148, // 238: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	148, // 239: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	7,   // 240: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	241, // [241:241] is the sub-list for method output_type
-	241, // [241:241] is the sub-list for method input_type
-	240, // [240:241] is the sub-list for extension type_name
-	237, // [237:240] is the sub-list for extension extendee
-	0,   // [0:237] is the sub-list for field type_name
+	7,   // 3: muster.v1.Route.body:type_name -> muster.v1.Route.Body
+	14,  // 4: muster.v1.Command.connect:type_name -> muster.v1.Connect
+	17,  // 5: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
+	19,  // 6: muster.v1.Command.bye:type_name -> muster.v1.Bye
+	20,  // 7: muster.v1.Command.ping:type_name -> muster.v1.Ping
+	22,  // 8: muster.v1.Command.watch:type_name -> muster.v1.Watch
+	24,  // 9: muster.v1.Command.query:type_name -> muster.v1.Query
+	26,  // 10: muster.v1.Command.status:type_name -> muster.v1.Status
+	27,  // 11: muster.v1.Command.claim:type_name -> muster.v1.Claim
+	28,  // 12: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
+	29,  // 13: muster.v1.Command.activity:type_name -> muster.v1.Activity
+	30,  // 14: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
+	32,  // 15: muster.v1.Command.audience:type_name -> muster.v1.Audience
+	34,  // 16: muster.v1.Command.typing:type_name -> muster.v1.Typing
+	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
+	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
+	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
+	122, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	124, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	127, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	128, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	130, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	132, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	133, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
+	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
+	90,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
+	108, // 30: muster.v1.Command.history:type_name -> muster.v1.History
+	68,  // 31: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	76,  // 32: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	77,  // 33: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	78,  // 34: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	87,  // 35: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	112, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
+	113, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	117, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	44,  // 39: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
+	86,  // 40: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	92,  // 41: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	93,  // 42: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	106, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	109, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	94,  // 45: muster.v1.Command.react:type_name -> muster.v1.React
+	97,  // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	100, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
+	103, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	85,  // 49: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	79,  // 50: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	80,  // 51: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	81,  // 52: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	82,  // 53: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	83,  // 54: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	49,  // 55: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	51,  // 56: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	52,  // 57: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	134, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	71,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	56,  // 60: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	59,  // 61: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	60,  // 62: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	62,  // 63: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	64,  // 64: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	67,  // 65: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	13,  // 66: muster.v1.Reply.error:type_name -> muster.v1.Error
+	16,  // 67: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	18,  // 68: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	12,  // 69: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	21,  // 70: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	23,  // 71: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	25,  // 72: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	12,  // 73: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	12,  // 74: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	12,  // 75: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	12,  // 76: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	12,  // 77: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	12,  // 78: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	12,  // 79: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	36,  // 80: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	12,  // 81: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	39,  // 82: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	123, // 83: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	125, // 84: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	12,  // 85: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	129, // 86: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	12,  // 87: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	12,  // 88: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	12,  // 89: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	149, // 90: muster.v1.Reply.push:type_name -> muster.v1.Push
+	42,  // 91: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	42,  // 92: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	91,  // 93: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	118, // 94: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	42,  // 95: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	12,  // 96: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	42,  // 97: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	42,  // 98: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	88,  // 99: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	115, // 100: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	114, // 101: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	12,  // 102: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	42,  // 103: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	12,  // 104: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	91,  // 105: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	91,  // 106: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	12,  // 107: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	110, // 108: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	95,  // 109: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	98,  // 110: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	101, // 111: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	104, // 112: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	12,  // 113: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	42,  // 114: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	42,  // 115: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	42,  // 116: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	42,  // 117: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	84,  // 118: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	12,  // 119: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	42,  // 120: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	12,  // 121: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	135, // 122: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	73,  // 123: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	57,  // 124: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	61,  // 125: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	12,  // 126: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	63,  // 127: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	66,  // 128: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	12,  // 129: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	74,  // 130: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 131: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	35,  // 132: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	15,  // 133: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	141, // 134: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	36,  // 135: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	142, // 136: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	136, // 137: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	114, // 138: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	141, // 139: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	141, // 140: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	31,  // 141: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	31,  // 142: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	31,  // 143: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	31,  // 144: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	31,  // 145: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	31,  // 146: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	31,  // 147: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	33,  // 148: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	31,  // 149: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	139, // 150: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	13,  // 151: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	139, // 152: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	45,  // 153: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	43,  // 154: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	48,  // 155: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	45,  // 156: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	43,  // 157: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	53,  // 158: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	45,  // 159: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	43,  // 160: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	46,  // 161: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	47,  // 162: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	50,  // 163: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	48,  // 164: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	54,  // 165: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	55,  // 166: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	58,  // 167: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	61,  // 168: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	61,  // 169: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	65,  // 170: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 171: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	69,  // 172: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	71,  // 173: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	72,  // 174: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	70,  // 175: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 176: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 177: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	72,  // 178: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	74,  // 179: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	75,  // 180: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	89,  // 181: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	96,  // 182: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	105, // 183: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	90,  // 184: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	111, // 185: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	118, // 186: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	115, // 187: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	119, // 188: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	116, // 189: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	99,  // 190: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	119, // 191: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 192: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	99,  // 193: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	121, // 194: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	120, // 195: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	96,  // 196: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	95,  // 197: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 198: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	45,  // 199: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 200: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 201: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	126, // 202: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	126, // 203: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	131, // 204: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	138, // 205: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	137, // 206: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 207: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 208: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 209: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 210: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 211: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	140, // 212: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 213: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	141, // 214: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 215: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 216: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	139, // 217: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	139, // 218: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	145, // 219: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 220: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	141, // 221: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	142, // 222: muster.v1.Push.self:type_name -> muster.v1.Self
+	143, // 223: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	144, // 224: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	146, // 225: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	147, // 226: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	148, // 227: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	136, // 228: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	126, // 229: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	119, // 230: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	115, // 231: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	107, // 232: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	99,  // 233: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	95,  // 234: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	102, // 235: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	73,  // 236: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	61,  // 237: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	150, // 238: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	150, // 239: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	150, // 240: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	150, // 241: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	150, // 242: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	150, // 243: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 244: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 245: muster.v1.http:type_name -> muster.v1.Route
+	246, // [246:246] is the sub-list for method output_type
+	246, // [246:246] is the sub-list for method input_type
+	244, // [244:246] is the sub-list for extension type_name
+	238, // [238:244] is the sub-list for extension extendee
+	0,   // [0:238] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -15456,7 +15937,7 @@ func file_clients_wire_muster_proto_init() {
 		return
 	}
 	file_clients_wire_muster_proto_msgTypes[0].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[1].OneofWrappers = []any{
+	file_clients_wire_muster_proto_msgTypes[2].OneofWrappers = []any{
 		(*Command_Connect)(nil),
 		(*Command_Refresh)(nil),
 		(*Command_Bye)(nil),
@@ -15520,7 +16001,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_QueueCommit)(nil),
 		(*Command_QueueRelease)(nil),
 	}
-	file_clients_wire_muster_proto_msgTypes[2].OneofWrappers = []any{
+	file_clients_wire_muster_proto_msgTypes[3].OneofWrappers = []any{
 		(*Reply_Error)(nil),
 		(*Reply_Connect)(nil),
 		(*Reply_Refresh)(nil),
@@ -15586,23 +16067,23 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_QueueCommit)(nil),
 		(*Reply_QueueRelease)(nil),
 	}
-	file_clients_wire_muster_proto_msgTypes[5].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[13].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[18].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[24].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[36].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[6].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[14].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[19].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[25].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[37].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[73].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[99].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[108].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[38].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[74].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[100].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[109].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
-			NumEnums:      7,
-			NumMessages:   141,
-			NumExtensions: 3,
+			NumEnums:      8,
+			NumMessages:   142,
+			NumExtensions: 6,
 			NumServices:   0,
 		},
 		GoTypes:           file_clients_wire_muster_proto_goTypes,

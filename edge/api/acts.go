@@ -22,6 +22,7 @@ type statusRequest struct {
 }
 
 type statusRequestBody struct {
+	ClientIDField
 	State string `json:"state,omitempty" enum:"online,away,dnd,invisible,idle,xa,unavailable,busy,chat" doc:"The state to show. online clears the manual state but keeps any text and emoji that you send. Optional if you set text or emoji. Aliases: idle, xa and unavailable mean away, busy means dnd, and chat means online."`
 	presence.StatusJSON
 	TTLMs int64 `json:"ttl_ms,omitempty" minimum:"0" maximum:"2592000000" doc:"How long the status lasts, in milliseconds. At least 10,000, or 0 to keep it until it is changed. Not allowed with invisible."`
@@ -33,6 +34,7 @@ type claimRequest struct {
 }
 
 type claimRequestBody struct {
+	ClientIDField
 	ID     string `json:"id" minLength:"1" maxLength:"64" doc:"Your name for the claim. Setting a claim with the same ID replaces it." example:"shift-7"`
 	Source string `json:"source,omitempty" enum:"manual,calendar,call,game,api" default:"api" doc:"Where the status comes from. It determines the default priority: manual 90, call 70, api 60, calendar 50, game 30."`
 	State  string `json:"state,omitempty" enum:"online,away,dnd,idle,xa,unavailable,busy,chat" doc:"The state to show. If absent, the claim does not affect the state."`
@@ -44,6 +46,7 @@ type claimRequestBody struct {
 
 type claimPath struct {
 	UserPath
+	ClientIDQuery
 	Claim string `path:"claim" minLength:"1" maxLength:"64" doc:"The ID of the claim."`
 }
 
@@ -72,23 +75,6 @@ type revokeBody struct {
 
 func (a *API) acts() {
 	user := []string{"user"}
-	handle(a, huma.Operation{
-		OperationID: "set-status", Method: http.MethodPost, Path: "/v1/users/{id}/status", Tags: user,
-		Summary: "Set or clear a user's status",
-		Description: "Sets the claim with the source manual. Any state other than invisible makes an invisible user " +
-			"visible again.",
-	}, a.setStatus)
-	handle(a, huma.Operation{
-		OperationID: "set-claim", Method: http.MethodPost, Path: "/v1/users/{id}/claims", Tags: user,
-		Summary: "Set a status claim",
-		Description: "A claim is a user's status from one source, such as a calendar. A user can have up to 8. The " +
-			"state, the text with its emoji, and the activity each come from the highest-priority claim that sets " +
-			"them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.",
-	}, a.setClaim)
-	handle(a, huma.Operation{
-		OperationID: "end-claim", Method: http.MethodDelete, Path: "/v1/users/{id}/claims/{claim}", Tags: user,
-		Summary: "Remove a status claim",
-	}, a.endClaim)
 	handle(a, huma.Operation{
 		OperationID: "disconnect", Method: http.MethodPost, Path: "/v1/users/{id}/disconnect", Tags: user,
 		Summary: "Disconnect a user",
@@ -136,7 +122,7 @@ func (a *API) setClaim(ctx context.Context, in *claimRequest) (empty, error) {
 }
 
 func (a *API) endClaim(ctx context.Context, in *claimPath) (empty, error) {
-	end := &wire.ClaimEnd{Id: in.Claim}
+	end := &wire.ClaimEnd{Id: in.Claim, ClientId: in.ClientID}
 	_, err := a.do(ctx, request.Caller{User: in.ID}, &wire.Command{Method: &wire.Command_ClaimEnd{ClaimEnd: end}})
 	return empty{}, err
 }

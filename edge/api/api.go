@@ -93,8 +93,8 @@ var humaErrors = sync.OnceFunc(func() { huma.NewError = newHumaError })
 
 // operations add the calls of one subject each.
 var operations = []func(*API){
-	(*API).users, (*API).acts, (*API).relations, (*API).lists, (*API).rooms, (*API).publishing,
-	(*API).contacts, (*API).outboxes, (*API).owned, (*API).lasting, (*API).conversing, (*API).chatting, (*API).events,
+	(*API).addCommandRoutes, (*API).users, (*API).acts, (*API).lists, (*API).rooms, (*API).contacts, (*API).outboxes,
+	(*API).addLobbyRoutes, (*API).events,
 }
 
 // New makes the API.

@@ -95,10 +95,6 @@ func (c *contactPath) users() []*string { return []*string{&c.ID, &c.Contact} }
 func (a *API) contacts() {
 	tag := []string{"contacts"}
 	handle(a, huma.Operation{
-		OperationID: "contacts", Method: http.MethodGet, Path: "/v1/users/{id}/contacts", Tags: tag,
-		Summary: "List a user's contacts, contact requests and blocks",
-	}, a.listContacts)
-	handle(a, huma.Operation{
 		OperationID: "set-contacts", Method: http.MethodPost, Path: "/v1/users/{id}/contacts", Tags: tag,
 		Summary: "Set a user's contacts",
 		Description: "Sets each relationship for both users without a contact request, and notifies both. Contacts " +
@@ -117,11 +113,6 @@ func (a *API) contacts() {
 			"adds its direction to any existing relationship, so you can import followers in any order and over any " +
 			"number of requests. The operation is idempotent.",
 	}, a.importContacts)
-	handle(a, huma.Operation{
-		OperationID: "set-blocks", Method: http.MethodPost, Path: "/v1/users/{id}/blocks", Tags: tag,
-		Summary:     "Block or unblock users",
-		Description: "A block hides both users from each other and overrides all privacy rules.",
-	}, a.setBlocks)
 	handle(a, huma.Operation{
 		OperationID: "invalidate-graph", Method: http.MethodPost, Path: "/v1/users/{id}/graph/invalidate", Tags: tag,
 		Summary: "Invalidate a user's cached contacts",
@@ -340,7 +331,7 @@ func (a *API) setBlocks(ctx context.Context, in *relationRequest) (results, erro
 	if err != nil {
 		return results{}, err
 	}
-	change := &wire.Block{}
+	change := &wire.Block{ClientId: in.Body.ClientID}
 	for i, r := range out {
 		switch {
 		case r.Error != nil:

@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"net/http"
 	"slices"
 	"sync"
-
-	"github.com/danielgtaylor/huma/v2"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -19,35 +16,6 @@ type conversationsRequest struct {
 	UserPath
 	Before uint64 `query:"before" doc:"Return only conversations whose last activity was before this time, in Unix milliseconds. For the next page, pass the at value of the last conversation that you have."`
 	Limit  uint32 `query:"limit" maximum:"100" default:"100" doc:"The number of conversations in a page."`
-}
-
-type conversationRequest struct {
-	UserPath
-	Room string `path:"room" maxLength:"128" doc:"The ID of a persistent room, for example team:general."`
-	Body inRoom[wire.ConversationSet, *wire.ConversationSet]
-}
-
-type readRequest struct {
-	LastingPath
-	Body inRoom[wire.Read, *wire.Read]
-}
-
-func (a *API) conversing() {
-	tags := []string{"persistent rooms"}
-	handle(a, huma.Operation{
-		OperationID: "conversations", Method: http.MethodGet, Path: "/v1/users/{id}/conversations", Tags: tags,
-		Summary: "List a user's conversations",
-		Description: "Returns the persistent rooms that the user is a member of, with unread counts, most recently " +
-			"active first.",
-	}, a.conversations)
-	handle(a, huma.Operation{
-		OperationID: "conversation", Method: http.MethodPost, Path: "/v1/users/{id}/conversations/{room}", Tags: tags,
-		Summary: "Mute or hide a conversation, or mark it as unread",
-	}, a.keepConversation)
-	handle(a, huma.Operation{
-		OperationID: "read", Method: http.MethodPost, Path: "/v1/rooms/{room}/read", Tags: tags,
-		Summary: "Mark a room as read for a user",
-	}, a.read)
 }
 
 // conversations asks the user's list, and then the rooms how they stand.
@@ -79,20 +47,5 @@ func (a *API) conversations(
 		err = cmp.Or(err, failed, coreError(f.GetCode(), f.GetMessage()))
 	})
 	out.of = request.Page(&wire.Conversations{Before: in.Before, Limit: in.Limit}, all)
-	return out, err
-}
-
-func (a *API) keepConversation(ctx context.Context, in *conversationRequest) (empty, error) {
-	m := in.Body.of
-	m.Room = in.Room
-	_, err := a.tell(ctx, in.ID, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
-	return empty{}, err
-}
-
-func (a *API) read(ctx context.Context, in *readRequest) (out reply[wire.Conversation, *wire.Conversation], err error) {
-	m := in.Body.of
-	m.Room = in.Room
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Read{Read: m}})
-	out.of = r.GetRead()
 	return out, err
 }

@@ -11,6 +11,7 @@ func copyStatusIn(to *wire.Status, from *statusRequestBody) {
 	to.State = from.State
 	to.Text = from.Text
 	to.Emoji = from.Emoji
+	to.ClientId = from.ClientID
 }
 
 func copyClaimIn(to *wire.Claim, from *claimRequestBody) {
@@ -19,6 +20,7 @@ func copyClaimIn(to *wire.Claim, from *claimRequestBody) {
 	to.State = from.State
 	to.Text = from.Text
 	to.Emoji = from.Emoji
+	to.ClientId = from.ClientID
 }
 
 func copyPresent(to *Presence, from *link.View) {

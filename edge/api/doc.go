@@ -15,11 +15,11 @@
 //	api.go, serve.go, http.go, keys.go, errors.go  every call: its key, its form, its errors
 //	command.go, users.go, item.go                  a command of the socket by HTTP; ids; one of a batch
 //	presence.go, lists.go, rooms.go                who is there
-//	lasting.go, message.go                         rooms that last, in the protocol's own messages
-//	members.go, chat.go, conversations.go          their members; reactions and the like; a user's list
-//	life.go, servers.go                            a lobby's way into its game; what its server may call
+//	routes.go, params.go, message.go               generated operations for commands; their parameters and bodies
+//	lasting.go, members.go, conversations.go       operations on persistent rooms that have logic of their own
+//	finding.go, life.go, seats.go, servers.go      the same for lobbies; what a game server may call
 //	acts.go, owned.go, relations.go, contacts.go   what is done for a user
-//	publish.go, outbox.go, webpush.go              messages; the key of Web Push
+//	publish.go, outbox.go                          the outbox
 //	events.go, stream.go, cursor.go                what happened
 //	operator.go, actions.go, health.go             for those who run it
 package api

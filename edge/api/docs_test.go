@@ -9,10 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/danielgtaylor/huma/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/clients/wire"
 )
 
 var (
@@ -21,7 +23,8 @@ var (
 )
 
 // Every curl of the guide is a request that works, and the answer printed below it,
-// if there is one, is what it gets. Every call of the API has an example.
+// if there is one, is what it gets. Every call of the API has an example, or is a
+// command, which the protocol reference documents.
 func TestGuide(t *testing.T) {
 	text, err := os.ReadFile("../../docs/reference/http-api.md")
 	if err != nil {
@@ -83,8 +86,10 @@ func TestGuide(t *testing.T) {
 		t.Errorf("only %d answers compared: the guide is not read", checked)
 	}
 	for path, item := range a.huma.OpenAPI().Paths {
-		for method, op := range map[string]any{"GET": item.Get, "POST": item.Post, "DELETE": item.Delete, "PUT": item.Put} {
-			if !reflect.ValueOf(op).IsNil() && !shown[method+" "+path] {
+		for method, op := range map[string]*huma.Operation{
+			"GET": item.Get, "POST": item.Post, "DELETE": item.Delete, "PUT": item.Put,
+		} {
+			if op != nil && !shown[method+" "+path] && wire.SpecOfOperation(op.OperationID) == nil {
 				t.Errorf("%s %s has no example in the guide", method, path)
 			}
 		}

@@ -18,15 +18,15 @@ import (
 
 type (
 	addRequest struct {
-		LastingPath
+		RoomPath
 		Body ofUsers[wire.RoomAdd, *wire.RoomAdd]
 	}
 	removeRequest struct {
-		LastingPath
+		RoomPath
 		Body ofUsers[wire.RoomRemove, *wire.RoomRemove]
 	}
 	muteRequest struct {
-		LastingPath
+		RoomPath
 		Body ofUsers[wire.RoomMute, *wire.RoomMute]
 	}
 )

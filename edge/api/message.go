@@ -44,6 +44,14 @@ func (c *command[T, M]) UnmarshalJSON(b []byte) error {
 	return wire.Decode(b, c.of)
 }
 
+// message returns the decoded message, or an empty one if the request had no body.
+func (c *command[T, M]) message() M {
+	if c == nil || c.of == nil {
+		return new(T)
+	}
+	return c.of
+}
+
 // lowerNames copies a value with the names of its fields in lower case, but for those in the application's own JSON.
 // The schema takes them in any case, as it does in all calls, and the protocol would pass over them.
 func (m *messageSchema) lowerNames(to *jx.Encoder, from *jx.Decoder) error {
@@ -75,12 +83,11 @@ func (inRoom[T, M]) Schema(huma.Registry) *huma.Schema {
 	return schemaWithout(M(new(T)), "room", "user")
 }
 
-// ofMessage is a command for the message in the path.
-type ofMessage[T any, M spoken[T]] struct{ command[T, M] }
-
-// Schema implements huma.SchemaProvider.
-func (ofMessage[T, M]) Schema(huma.Registry) *huma.Schema {
-	return schemaWithout(M(new(T)), "room", "user", "offset")
+// commandBody describes a request body that holds a command without the omitted fields.
+func commandBody(m proto.Message, omitted ...string) *huma.RequestBody {
+	return &huma.RequestBody{
+		Content: map[string]*huma.MediaType{"application/json": {Schema: schemaWithout(m, omitted...)}},
+	}
 }
 
 // schemaWithout is the schema of a command without what the path says. Its client_id may be left out.

@@ -2,9 +2,6 @@ package api
 
 import (
 	"context"
-	"net/http"
-
-	"github.com/danielgtaylor/huma/v2"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -17,6 +14,7 @@ type handshakeRequest struct {
 	UserPath
 	Contact string `path:"contact" maxLength:"128" doc:"The other user's ID."`
 	Body    struct {
+		ClientIDField
 		Action string `json:"action" enum:"subscribe,approve,deny,unsubscribe,remove" doc:"subscribe asks to see the other user. approve lets them see this user, and can be sent before they ask. deny rejects their request or withdraws an approval. unsubscribe stops seeing them. remove ends both directions and deletes the relationship."`
 	}
 }
@@ -35,6 +33,7 @@ type notifyWhenRequest struct {
 }
 
 type notifyWhenRequestBody struct {
+	ClientIDField
 	User  string `json:"user" doc:"The user to wait for."`
 	State string `json:"state,omitempty" enum:"online" default:"online" doc:"The state to wait for."`
 	TTLMs uint64 `json:"ttl_ms,omitempty" maximum:"2592000000" doc:"How long to wait, in milliseconds. At least 10,000; defaults to 7 days."`
@@ -45,32 +44,12 @@ type deviceRequest struct {
 	UserPath
 	Device string `path:"device" pattern:"^[A-Za-z0-9._@+=-]{1,128}$" patternDescription:"an ID of 1 to 128 characters from A-Z a-z 0-9 . _ @ + = -" doc:"The device ID."`
 	Body   struct {
+		ClientIDField
 		Provider string `json:"provider,omitempty" doc:"The push service: fcm, apns, webpush or a name of your own. At most 32 bytes."`
 		Token    string `json:"token,omitempty" doc:"The device's token at the push service. At most 4 KiB. An empty token turns push notifications off."`
 		Forget   bool   `json:"forget,omitempty" doc:"If true, unregister the device as an outbox reader, so that entries no longer wait for it."`
 		Dead     string `json:"dead,omitempty" maxLength:"4096" doc:"A token that the push service reported as invalid. Muster stops using it. Cannot be combined with other fields."`
 	}
-}
-
-func (a *API) owned() {
-	handle(a, huma.Operation{
-		OperationID: "contact", Method: http.MethodPost, Path: "/v1/users/{id}/contacts/{contact}",
-		Tags:        []string{"contacts"},
-		Summary:     "Send or answer a contact request as a user",
-		Description: "Uses the same handshake as clients, so the other user has to approve a request.",
-	}, a.handshake)
-	handle(a, huma.Operation{
-		OperationID: "notify-when", Method: http.MethodPost, Path: "/v1/users/{id}/notify_when",
-		Tags:    []string{"outbox"},
-		Summary: "Notify a user when another user comes online",
-		Description: "Adds one entry of the type notify_when to the user's outbox, if they may see the other user at " +
-			"that time.",
-	}, a.notifyWhen)
-	handle(a, huma.Operation{
-		OperationID: "device", Method: http.MethodPost, Path: "/v1/users/{id}/devices/{device}",
-		Tags:    []string{"outbox"},
-		Summary: "Register or unregister a device for push notifications",
-	}, a.device)
 }
 
 func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeReply, error) {
@@ -79,7 +58,7 @@ func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeRep
 	}
 	down, err := a.do(ctx, request.Caller{User: in.ID},
 		&wire.Command{Method: &wire.Command_Contact{Contact: &wire.Contact{
-			User: in.Contact, Action: in.Body.Action,
+			User: in.Contact, Action: in.Body.Action, ClientId: in.Body.ClientID,
 		}}})
 	if err != nil {
 		return handshakeReply{}, err
@@ -95,7 +74,7 @@ func (a *API) notifyWhen(ctx context.Context, in *notifyWhenRequest) (empty, err
 	b := &in.Body
 	_, err := a.do(ctx, request.Caller{User: in.ID},
 		&wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: &wire.NotifyWhen{
-			User: b.User, State: b.State, TtlMs: b.TTLMs, End: b.End,
+			User: b.User, State: b.State, TtlMs: b.TTLMs, End: b.End, ClientId: b.ClientID,
 		}}})
 	return empty{}, err
 }
@@ -111,7 +90,7 @@ func (a *API) device(ctx context.Context, in *deviceRequest) (empty, error) {
 	}
 	from := request.Caller{User: in.ID, Device: in.Device}
 	_, err := a.do(ctx, from, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{
-		Provider: b.Provider, Token: b.Token, Forget: b.Forget,
+		Provider: b.Provider, Token: b.Token, Forget: b.Forget, ClientId: b.ClientID,
 	}}})
 	return empty{}, err
 }

@@ -2,10 +2,7 @@ package api
 
 import (
 	"context"
-	"net/http"
 	"time"
-
-	"github.com/danielgtaylor/huma/v2"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -51,17 +48,6 @@ type publishReply struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
 	Results []Published `json:"results" doc:"One result for each user, in the order of the request." nullable:"false"`
-}
-
-func (a *API) publishing() {
-	handle(a, huma.Operation{
-		OperationID: "publish", Method: http.MethodPost, Path: "/v1/publish", Tags: []string{"outbox"},
-		Summary: "Publish an entry to the outboxes of up to 1,000 users",
-		Description: "A result without an error means that the entry is durably stored. If you publish faster than " +
-			"the cluster can store, some results have the error BUSY within half a second. Nothing is stored for " +
-			"those users yet, so name them again in a later request. While a shard is moving, the server retries for " +
-			"a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.",
-	}, a.publish)
 }
 
 func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, error) {

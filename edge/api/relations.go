@@ -2,10 +2,7 @@ package api
 
 import (
 	"context"
-	"net/http"
 	"slices"
-
-	"github.com/danielgtaylor/huma/v2"
 
 	"muster/clients/wire"
 	"muster/edge/request"
@@ -27,6 +24,7 @@ type Grant struct {
 type audienceRequest struct {
 	UserPath
 	Body struct {
+		ClientIDField
 		State    *Rule   `json:"state,omitempty" doc:"Who may see whether the user is online, away, dnd or offline."`
 		LastSeen *Rule   `json:"last_seen,omitempty" doc:"Who may see when the user was last active."`
 		Status   *Rule   `json:"status,omitempty" doc:"Who may see the user's status text and emoji."`
@@ -42,6 +40,7 @@ type audienceRequest struct {
 type relationRequest struct {
 	UserPath
 	Body struct {
+		ClientIDField
 		Add    []Item[string] `json:"add,omitempty" maxItems:"1000" nullable:"false" doc:"The users to block."`
 		Remove []Item[string] `json:"remove,omitempty" maxItems:"1000" nullable:"false" doc:"The users to unblock."`
 	}
@@ -61,20 +60,12 @@ type results struct {
 	Results []Result `json:"results" doc:"One result for each user in the request." nullable:"false"`
 }
 
-func (a *API) relations() {
-	user := []string{"user"}
-	handle(a, huma.Operation{
-		OperationID: "set-audience", Method: http.MethodPost, Path: "/v1/users/{id}/audience", Tags: user,
-		Summary:     "Set a user's privacy rules",
-		Description: "Sets who may see each part of the user's presence. Omitted fields keep their rules.",
-	}, a.setAudience)
-}
-
 func (a *API) setAudience(ctx context.Context, in *audienceRequest) (empty, error) {
 	b := &in.Body
 	m := &wire.Audience{
 		State: b.State.in(), LastSeen: b.LastSeen.in(), Status: b.Status.in(), Devices: b.Devices.in(),
 		Activity: b.Activity.in(), Typing: b.Typing.in(), Receipts: b.Receipts.in(), Add: b.Add.in(),
+		ClientId: b.ClientID,
 	}
 	for _, g := range b.Grant {
 		ttl := uint64(g.TTLMs)

@@ -51,12 +51,6 @@ func (in *explainRequest) users() []*string {
 
 func (a *API) rooms() {
 	handle(a, huma.Operation{
-		OperationID: "occupants", Method: http.MethodGet, Path: "/v1/rooms/{id}/occupants", Tags: []string{"rooms"},
-		Summary: "List a room's occupants",
-		Description: "Returns the users who are in the room now, except invisible users. The room does not have to " +
-			"be created first; an unused room ID returns an empty list.",
-	}, a.occupants)
-	handle(a, huma.Operation{
 		OperationID: "explain", Method: http.MethodGet, Path: "/v1/explain/{user}", Tags: []string{"operations"},
 		Summary: "Explain a user's presence",
 		Description: "Returns the node and term that serve the user, their devices, timers and claims, and their " +

@@ -116,12 +116,6 @@ func millis(t time.Time) int64 {
 
 func (a *API) users() {
 	handle(a, huma.Operation{
-		OperationID: "presence", Method: http.MethodPost, Path: "/v1/presence", Tags: []string{"presence"},
-		Summary: "Get the presence of up to 1,000 users",
-		Description: "Returns one item for each user. A user that Muster has never seen is offline. A user whose " +
-			"shard cannot respond is unknown. An invalid ID gets an item with an error.",
-	}, a.presences)
-	handle(a, huma.Operation{
 		OperationID: "user", Method: http.MethodGet, Path: "/v1/users/{id}", Tags: []string{"presence"},
 		Summary: "Get a user's presence and sessions",
 	}, a.user)

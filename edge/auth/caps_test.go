@@ -55,15 +55,14 @@ func TestUndeclaredCommandIsRefused(t *testing.T) {
 }
 
 func TestDocsListNamedCommands(t *testing.T) {
-	_, table, _ := strings.Cut(readFile(t, "../../docs/operations/security.md"), "| Feature | Commands |")
-	table, _, _ = strings.Cut(table, "\n\n")
+	reference := readFile(t, "../../docs/reference/protocol.md")
 	var listed []string
-	for _, match := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(table, -1) {
+	for _, match := range regexp.MustCompile("\\[`([^`]+)`\\]\\S+ \\| by name ").FindAllStringSubmatch(reference, -1) {
 		listed = append(listed, match[1])
 	}
 	for _, method := range wire.Methods() {
 		if has := slices.Contains(listed, method); has != needsName(method) {
-			t.Errorf("%s: listed under Permissions in security.md: %v, want %v", method, has, !has)
+			t.Errorf("%s: marked \"by name\" in protocol.md: %v, want %v", method, has, !has)
 		}
 	}
 }

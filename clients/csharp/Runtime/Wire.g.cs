@@ -849,6 +849,8 @@ namespace Muster {
 		public string Emoji = "";
 		/// <summary>How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`.</summary>
 		public ulong TtlMs;
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "status";
 		internal override Repeat Repeat => Repeat.Never;
@@ -858,6 +860,7 @@ namespace Muster {
 			Text = Codec.String(json["text"]),
 			Emoji = Codec.String(json["emoji"]),
 			TtlMs = Codec.Uint64(json["ttl_ms"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -865,6 +868,7 @@ namespace Muster {
 			Codec.Put(json, "text", Text);
 			Codec.Put(json, "emoji", Emoji);
 			Codec.Put(json, "ttl_ms", TtlMs);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -887,6 +891,8 @@ namespace Muster {
 		public uint? Priority;
 		/// <summary>How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes.</summary>
 		public ulong TtlMs;
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "claim";
 		internal override Repeat Repeat => Repeat.Never;
@@ -900,6 +906,7 @@ namespace Muster {
 			Activity = json["activity"],
 			Priority = json["priority"].IsNull ? (uint?)null : Codec.Uint32(json["priority"]),
 			TtlMs = Codec.Uint64(json["ttl_ms"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -911,6 +918,7 @@ namespace Muster {
 			Codec.Put(json, "activity", Activity);
 			Codec.Put(json, "priority", Priority);
 			Codec.Put(json, "ttl_ms", TtlMs);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -919,16 +927,20 @@ namespace Muster {
 	public sealed class ClaimEnd : Request<Empty> {
 		/// <summary>The ID of the claim to remove.</summary>
 		public string Id = "";
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "claim.end";
 		internal override Repeat Repeat => Repeat.Never;
 		internal override Empty AnswerIn(Reply reply) => reply.ClaimEnd;
 		public static ClaimEnd FromJson(JsonValue json) => !Codec.Has(json) ? null : new ClaimEnd {
 			Id = Codec.String(json["id"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "id", Id);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -1008,6 +1020,8 @@ namespace Muster {
 		public List<Grant> Grant = new List<Grant>();
 		/// <summary>Who may add the user to persistent rooms.</summary>
 		public Rule Add;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "audience";
 		internal override Repeat Repeat => Repeat.Never;
@@ -1022,6 +1036,7 @@ namespace Muster {
 			Receipts = Muster.Rule.FromJson(json["receipts"]),
 			Grant = Codec.List(json["grant"], v => Muster.Grant.FromJson(v)),
 			Add = Muster.Rule.FromJson(json["add"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1034,6 +1049,7 @@ namespace Muster {
 			Codec.Put(json, "receipts", Receipts);
 			Codec.Put(json, "grant", Grant);
 			Codec.Put(json, "add", Add);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -1987,6 +2003,8 @@ namespace Muster {
 		public ulong TtlMs;
 		/// <summary>If true, cancel the user's ticket in another pool of the same exclusive group. Otherwise such a ticket causes the error `ELSEWHERE`.</summary>
 		public bool Switch;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "queue.join";
 		internal override Repeat Repeat => Repeat.AsItIs;
@@ -1998,6 +2016,7 @@ namespace Muster {
 			Regions = json["regions"],
 			TtlMs = Codec.Uint64(json["ttl_ms"]),
 			Switch = Codec.Bool(json["switch"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2007,6 +2026,7 @@ namespace Muster {
 			Codec.Put(json, "regions", Regions);
 			Codec.Put(json, "ttl_ms", TtlMs);
 			Codec.Put(json, "switch", Switch);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -2015,16 +2035,20 @@ namespace Muster {
 	public sealed class QueueLeave : Request<Empty> {
 		/// <summary>The name of a matchmaking pool that is configured on the server.</summary>
 		public string Pool = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "queue.leave";
 		internal override Repeat Repeat => Repeat.AsItIs;
 		internal override Empty AnswerIn(Reply reply) => reply.QueueLeave;
 		public static QueueLeave FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueLeave {
 			Pool = Codec.String(json["pool"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "pool", Pool);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -2098,6 +2122,8 @@ namespace Muster {
 		public string Pool = "";
 		/// <summary>The maximum number of tickets to lease. At most 200; defaults to 100.</summary>
 		public uint Limit;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "queue.claim";
 		internal override Repeat Repeat => Repeat.Never;
@@ -2105,11 +2131,13 @@ namespace Muster {
 		public static QueueClaim FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueClaim {
 			Pool = Codec.String(json["pool"]),
 			Limit = Codec.Uint32(json["limit"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "pool", Pool);
 			Codec.Put(json, "limit", Limit);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -2147,6 +2175,8 @@ namespace Muster {
 		public List<TicketPick> Tickets = new List<TicketPick>();
 		/// <summary>The region of the match, if any. It must be one of the pool's regions.</summary>
 		public string Region = "";
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "queue.commit";
 		internal override Repeat Repeat => Repeat.Never;
@@ -2156,6 +2186,7 @@ namespace Muster {
 			Claim = Codec.Uint64(json["claim"]),
 			Tickets = Codec.List(json["tickets"], v => Muster.TicketPick.FromJson(v)),
 			Region = Codec.String(json["region"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2163,6 +2194,7 @@ namespace Muster {
 			Codec.Put(json, "claim", Claim);
 			Codec.Put(json, "tickets", Tickets);
 			Codec.Put(json, "region", Region);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -2207,6 +2239,8 @@ namespace Muster {
 		public string Pool = "";
 		/// <summary>The lease ID that `queue.claim` returned.</summary>
 		public ulong Claim;
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "queue.release";
 		internal override Repeat Repeat => Repeat.Never;
@@ -2214,11 +2248,13 @@ namespace Muster {
 		public static QueueRelease FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueRelease {
 			Pool = Codec.String(json["pool"]),
 			Claim = Codec.Uint64(json["claim"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "pool", Pool);
 			Codec.Put(json, "claim", Claim);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -2830,16 +2866,20 @@ namespace Muster {
 	public sealed class RoomEnd : Request<Empty> {
 		/// <summary>The room ID.</summary>
 		public string Room = "";
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "room.end";
 		internal override Repeat Repeat => Repeat.AsItIs;
 		internal override Empty AnswerIn(Reply reply) => reply.RoomEnd;
 		public static RoomEnd FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomEnd {
 			Room = Codec.String(json["room"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "room", Room);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -3055,6 +3095,8 @@ namespace Muster {
 		public ulong Offset;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "delete";
 		internal override Repeat Repeat => Repeat.AsItIs;
@@ -3063,12 +3105,14 @@ namespace Muster {
 			Room = Codec.String(json["room"]),
 			Offset = Codec.Uint64(json["offset"]),
 			User = Codec.String(json["user"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "room", Room);
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "user", User);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -3239,6 +3283,8 @@ namespace Muster {
 		public bool End;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "append";
 		internal override Repeat Repeat => Repeat.AsItIs;
@@ -3250,6 +3296,7 @@ namespace Muster {
 			Text = Codec.String(json["text"]),
 			End = Codec.Bool(json["end"]),
 			User = Codec.String(json["user"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3259,6 +3306,7 @@ namespace Muster {
 			Codec.Put(json, "text", Text);
 			Codec.Put(json, "end", End);
 			Codec.Put(json, "user", User);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -3544,6 +3592,8 @@ namespace Muster {
 		public ulong Offset;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "read";
 		internal override Repeat Repeat => Repeat.Never;
@@ -3552,12 +3602,14 @@ namespace Muster {
 			Room = Codec.String(json["room"]),
 			Offset = Codec.Uint64(json["offset"]),
 			User = Codec.String(json["user"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "room", Room);
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "user", User);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -3705,6 +3757,8 @@ namespace Muster {
 		public bool? Marked;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "conversation";
 		internal override Repeat Repeat => Repeat.Never;
@@ -3715,6 +3769,7 @@ namespace Muster {
 			Hidden = json["hidden"].IsNull ? (bool?)null : Codec.Bool(json["hidden"]),
 			Marked = json["marked"].IsNull ? (bool?)null : Codec.Bool(json["marked"]),
 			User = Codec.String(json["user"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3723,6 +3778,7 @@ namespace Muster {
 			Codec.Put(json, "hidden", Hidden);
 			Codec.Put(json, "marked", Marked);
 			Codec.Put(json, "user", User);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -3949,6 +4005,8 @@ namespace Muster {
 		public string User = "";
 		/// <summary>`subscribe` asks to see the other user. `approve` lets them see this user, and can be sent before they ask. `deny` rejects their request or withdraws an approval. `unsubscribe` stops seeing them. `remove` ends both directions and deletes the relationship.</summary>
 		public string Action = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "contact";
 		internal override Repeat Repeat => Repeat.Never;
@@ -3956,11 +4014,13 @@ namespace Muster {
 		public static Contact FromJson(JsonValue json) => !Codec.Has(json) ? null : new Contact {
 			User = Codec.String(json["user"]),
 			Action = Codec.String(json["action"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "user", User);
 			Codec.Put(json, "action", Action);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -4062,6 +4122,8 @@ namespace Muster {
 		public List<string> Add = new List<string>();
 		/// <summary>The users to unblock.</summary>
 		public List<string> Remove = new List<string>();
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "block";
 		internal override Repeat Repeat => Repeat.Never;
@@ -4069,11 +4131,13 @@ namespace Muster {
 		public static Block FromJson(JsonValue json) => !Codec.Has(json) ? null : new Block {
 			Add = Codec.List(json["add"], v => Codec.String(v)),
 			Remove = Codec.List(json["remove"], v => Codec.String(v)),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "add", Add);
 			Codec.Put(json, "remove", Remove);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -4147,6 +4211,8 @@ namespace Muster {
 		public string Epoch = "";
 		/// <summary>Delivery receipts for up to 100 persistent rooms, instead of `outbox`. The other members see the acknowledged entries as delivered.</summary>
 		public List<RoomAck> Rooms = new List<RoomAck>();
+		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "ack";
 		internal override Repeat Repeat => Repeat.Never;
@@ -4155,12 +4221,14 @@ namespace Muster {
 			Outbox = Codec.Uint64(json["outbox"]),
 			Epoch = Codec.String(json["epoch"]),
 			Rooms = Codec.List(json["rooms"], v => Muster.RoomAck.FromJson(v)),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "outbox", Outbox);
 			Codec.Put(json, "epoch", Epoch);
 			Codec.Put(json, "rooms", Rooms);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -4194,6 +4262,8 @@ namespace Muster {
 		public ulong TtlMs;
 		/// <summary>If true, cancel the request instead.</summary>
 		public bool End;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "notify_when";
 		internal override Repeat Repeat => Repeat.Never;
@@ -4203,6 +4273,7 @@ namespace Muster {
 			State = Codec.String(json["state"]),
 			TtlMs = Codec.Uint64(json["ttl_ms"]),
 			End = Codec.Bool(json["end"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4210,6 +4281,7 @@ namespace Muster {
 			Codec.Put(json, "state", State);
 			Codec.Put(json, "ttl_ms", TtlMs);
 			Codec.Put(json, "end", End);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -4222,6 +4294,8 @@ namespace Muster {
 		public string Token = "";
 		/// <summary>If true, unregister the device as an outbox reader, so that entries no longer wait for it.</summary>
 		public bool Forget;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
 
 		internal override string Method => "device";
 		internal override Repeat Repeat => Repeat.Never;
@@ -4230,12 +4304,14 @@ namespace Muster {
 			Provider = Codec.String(json["provider"]),
 			Token = Codec.String(json["token"]),
 			Forget = Codec.Bool(json["forget"]),
+			ClientId = Codec.String(json["client_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "provider", Provider);
 			Codec.Put(json, "token", Token);
 			Codec.Put(json, "forget", Forget);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}

@@ -316,8 +316,9 @@ func (c *Client) ReleaseTickets(ctx context.Context, pool string, r ReleaseTicke
 func (c *Client) LeaveQueue(ctx context.Context, pool string) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/pools/{pool}/tickets",
-		args:   []any{pool},
-		asUser: true,
+		args:    []any{pool},
+		asUser:  true,
+		queryID: true,
 	})
 }
 
@@ -383,8 +384,9 @@ func (c *Client) Occupants(ctx context.Context, room string, r OccupantsRequest)
 func (c *Client) EndRoom(ctx context.Context, room string) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/rooms/{room}",
-		args:   []any{room},
-		asUser: true,
+		args:    []any{room},
+		asUser:  true,
+		queryID: true,
 	})
 }
 
@@ -528,8 +530,9 @@ func (c *Client) Send(ctx context.Context, room string, r SendRequest) (SendRepl
 func (c *Client) Delete(ctx context.Context, room string, offset int64) (SendReply, error) {
 	return ask[SendReply](ctx, c, call{
 		method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}",
-		args:   []any{room, offset},
-		asUser: true,
+		args:    []any{room, offset},
+		asUser:  true,
+		queryID: true,
 	})
 }
 
@@ -580,8 +583,9 @@ func (c *Client) Receipts(ctx context.Context, room string, offset int64) (Recei
 func (c *Client) QuitRoom(ctx context.Context, room string) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/rooms/{room}/quit",
-		args:   []any{room},
-		asUser: true,
+		args:    []any{room},
+		asUser:  true,
+		queryID: true,
 	})
 }
 
@@ -686,7 +690,8 @@ func (c *Client) SetClaim(ctx context.Context, user string, r SetClaimRequest) e
 func (c *Client) EndClaim(ctx context.Context, user string, claim string) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/users/{id}/claims/{claim}",
-		args: []any{user, claim},
+		args:    []any{user, claim},
+		queryID: true,
 	})
 }
 
@@ -975,6 +980,8 @@ type AppendRequest struct {
 	// The position of the chunk in the text, in UTF-8 bytes. Bytes that are already stored are skipped, so you can
 	// safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
 	At int64 `json:"at,omitzero"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientID string `json:"client_id,omitzero"`
 	// If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk.
 	End bool `json:"end,omitzero"`
 	// The text to append. The complete text can be at most 64 KiB.
@@ -994,6 +1001,9 @@ type CastRequest struct {
 
 // ClaimTicketsRequest holds the parameters of ClaimTickets.
 type ClaimTicketsRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
 	// The maximum number of tickets to lease. At most 200; defaults to 100.
 	Limit int64 `json:"limit,omitzero"`
 }
@@ -1033,6 +1043,8 @@ type ClusterRequest struct {
 type CommitMatchRequest struct {
 	// The lease ID that `queue.claim` returned.
 	Claim int64 `json:"claim"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientID string `json:"client_id,omitzero"`
 	// The region of the match, if any. It must be one of the pool's regions.
 	Region string `json:"region,omitzero"`
 	// The tickets that form the match.
@@ -1045,6 +1057,8 @@ type ContactRequest struct {
 	// rejects their request or withdraws an approval. unsubscribe stops seeing them. remove ends both directions
 	// and deletes the relationship. One of subscribe, approve, deny, unsubscribe, remove.
 	Action string `json:"action"`
+	// An optional idempotency key: a UUIDv7 or ULID.
+	ClientID string `json:"client_id,omitzero"`
 }
 
 type ContactRow struct {
@@ -1122,6 +1136,9 @@ type Conversation struct {
 
 // ConversationRequest holds the parameters of Conversation.
 type ConversationRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
 	// Whether the conversation is hidden from the user's list.
 	Hidden *bool `json:"hidden,omitzero"`
 	// Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the
@@ -1262,6 +1279,8 @@ type DeadReply struct {
 
 // DeviceRequest holds the parameters of Device.
 type DeviceRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID.
+	ClientID string `json:"client_id,omitzero"`
 	// A token that the push service reported as invalid. Muster stops using it. Cannot be combined with other
 	// fields.
 	Dead string `json:"dead,omitzero"`
@@ -1557,6 +1576,9 @@ type JoinQueueRequest struct {
 	// The attributes to match on, as a JSON object of strings and numbers. At most 1 KiB. A client can set only
 	// the attributes that the pool allows; the others come from its token.
 	Attributes any `json:"attributes,omitzero"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
 	// The room ID of a party, whose members are matched together. A party is a lobby that has an exclusive group,
 	// and the user must own it.
 	Party string `json:"party,omitzero"`
@@ -2013,6 +2035,8 @@ type NodeUsage struct {
 
 // NotifyWhenRequest holds the parameters of NotifyWhen.
 type NotifyWhenRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID.
+	ClientID string `json:"client_id,omitzero"`
 	// If true, cancel the request instead.
 	End bool `json:"end,omitzero"`
 	// The state to wait for. One of online.
@@ -2257,6 +2281,8 @@ type Reaction struct {
 
 // ReadRequest holds the parameters of Read.
 type ReadRequest struct {
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientID string `json:"client_id,omitzero"`
 	// The offset of the last entry that the user has seen.
 	Offset int64 `json:"offset"`
 }
@@ -2273,6 +2299,8 @@ type ReceiptsReply struct {
 type ReleaseTicketsRequest struct {
 	// The lease ID that `queue.claim` returned.
 	Claim int64 `json:"claim"`
+	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	ClientID string `json:"client_id,omitzero"`
 }
 
 // RoomState is the state of a persistent room, as the requesting user may see it.
@@ -2798,6 +2826,8 @@ type SetAudienceRequest struct {
 	Activity *Rule `json:"activity,omitzero"`
 	// Who may add the user to persistent rooms.
 	Add *Rule `json:"add,omitzero"`
+	// An optional idempotency key: a UUIDv7 or ULID.
+	ClientID string `json:"client_id,omitzero"`
 	// Who may see which kinds of device the user is connected from.
 	Devices *Rule `json:"devices,omitzero"`
 	// Temporary exceptions to the rules, each of which shows some fields to one user.
@@ -2818,6 +2848,8 @@ type SetAudienceRequest struct {
 type SetBlocksRequest struct {
 	// The users to block.
 	Add []string `json:"add,omitzero"`
+	// An optional idempotency key: a UUIDv7 or ULID.
+	ClientID string `json:"client_id,omitzero"`
 	// The users to unblock.
 	Remove []string `json:"remove,omitzero"`
 }
@@ -2826,6 +2858,8 @@ type SetBlocksRequest struct {
 type SetClaimRequest struct {
 	// Any JSON value that describes what the user is doing. At most 2 KiB and 26 levels of nesting.
 	Activity any `json:"activity,omitzero"`
+	// An optional idempotency key: a UUIDv7 or ULID.
+	ClientID string `json:"client_id,omitzero"`
 	// The status emoji. At most 32 bytes.
 	Emoji string `json:"emoji,omitzero"`
 	// Your name for the claim. Setting a claim with the same ID replaces it.
@@ -2868,6 +2902,8 @@ type SetRoomRequest struct {
 
 // SetStatusRequest holds the parameters of SetStatus.
 type SetStatusRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID.
+	ClientID string `json:"client_id,omitzero"`
 	// The status emoji. At most 32 bytes.
 	Emoji string `json:"emoji,omitzero"`
 	// The state to show. online clears the manual state but keeps any text and emoji that you send. Optional if

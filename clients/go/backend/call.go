@@ -27,6 +27,7 @@ type call struct {
 	body         any
 	id           *string // the client id in the body
 	asUser       bool    // it may be made in a user's name
+	queryID      bool    // it takes a client id in the query
 	once         bool    // a second one would be done, too
 }
 
@@ -37,7 +38,7 @@ func isZero(value any) bool { return reflect.ValueOf(value).IsZero() }
 var placeholder = regexp.MustCompile(`\{\w+\}`)
 
 // target is path and query.
-func (k call) target(user *string) (target string, err error) {
+func (k call) target(user *string, clientID string) (target string, err error) {
 	args := k.args
 	target = placeholder.ReplaceAllStringFunc(k.path, func(name string) string {
 		if len(args) == 0 {
@@ -66,6 +67,11 @@ func (k call) target(user *string) (target string, err error) {
 		return "", ErrBadRequest.because("%s %s cannot be called on behalf of a user", k.method, k.path)
 	default:
 		query.Set("user", *user)
+	}
+	if clientID != "" && !k.queryID {
+		return "", ErrBadRequest.because("WithClientID: %s %s takes no client_id in its URL", k.method, k.path)
+	} else if clientID != "" {
+		query.Set("client_id", clientID)
 	}
 	if len(query) > 0 {
 		target += "?" + query.Encode()
@@ -101,7 +107,7 @@ func (k call) worth(e *Error) bool {
 type sender func(ctx context.Context, address string) (io.ReadCloser, error)
 
 func (c *Client) sender(k call) (sender, error) {
-	target, err := k.target(c.user)
+	target, err := k.target(c.user, c.clientID)
 	if err != nil {
 		return nil, err
 	}

@@ -27,10 +27,11 @@ type Options struct {
 // Client calls the HTTP API. It retries temporary failures on the next address with the same client ID, so retries are
 // idempotent. It is safe for concurrent use.
 type Client struct {
-	opts    Options
-	http    http.Client
-	current *atomic.Int64 // index of the address in use
-	user    *string
+	opts     Options
+	http     http.Client
+	current  *atomic.Int64 // index of the address in use
+	user     *string
+	clientID string
 }
 
 const (
@@ -70,6 +71,14 @@ func (c *Client) As(user string) *Client {
 	as := *c
 	as.user = &user
 	return &as
+}
+
+// WithClientID returns a client that sends an idempotency key with a write that has no request body, such as QuitRoom.
+// Its other calls fail: set the ClientID of their request instead.
+func (c *Client) WithClientID(id string) *Client {
+	with := *c
+	with.clientID = id
+	return &with
 }
 
 // Close closes idle connections.

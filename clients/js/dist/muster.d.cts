@@ -23,6 +23,7 @@ export { Room };
 export { applied };
 export { messageId };
 export { View };
+export type { Commands };
 export type { Conversation };
 export type { MusterEvent, MusterEvents };
 export type { Lobbies, LobbyQuery };
@@ -155,6 +156,11 @@ declare class Muster extends Target<MusterEvents> {
     resumed: boolean;
     /** The round-trip time of the last {@link Muster#ping} in milliseconds, or undefined before the first. */
     latencyMs: number | undefined;
+    /**
+     * The protocol's commands as methods, for example `commands.roomMembers({ room })`. Prefer the method of Muster where
+     * there is one: for example, only {@link Muster#setClaim} restores a claim after a reconnect.
+     */
+    readonly commands: Commands;
     constructor(options: MusterOptions);
     /** The current connection state. */
     get connection(): Connection;
@@ -493,6 +499,244 @@ declare class View {
     /** Marks all known presence as stale after the connection is lost. */
     lose(now: number): void;
 }
+/** One method for each protocol command, except for those that manage the session. */
+interface Commands {
+    /** Returns the server's current time. It also keeps proxies from closing an idle socket. */
+    ping(params?: wire.Ping, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.PingReply>;
+    /** Sets or clears the user's manual status, which is the claim with the source `manual`. */
+    status(params: wire.Status, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
+    claim(params: wire.Claim, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Removes a status claim. The claim with the next highest priority takes effect. */
+    claimEnd(params: wire.ClaimEnd, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Holds a user's privacy rules. As a command, it changes the rules that are present and keeps the others. The user IDs in all rules and grants can total at most 512 KiB. */
+    audience(params: wire.Audience, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Returns one page of a room's occupants without entering the room. */
+    roomWindow(params: wire.RoomWindow, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomWindowReply>;
+    /** Sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the presence fields that a privacy rule shows to `contacts`. */
+    contact(params: wire.Contact, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ContactReply>;
+    /** Returns one page of the user's contacts, pending requests and blocks, sorted by user ID. */
+    contacts(params: wire.Contacts, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ContactsReply>;
+    /** Blocks or unblocks users. A block hides both users from each other and overrides all privacy rules. */
+    block(params: wire.Block, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Adds an entry to a user's outbox, where it waits until their devices receive it. The token's `caps` must include `publish`; a token without `caps` cannot publish. */
+    publish(params: Omit<wire.Publish, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.PublishReply>;
+    /** Acknowledges the outbox entries or room entries that this device has processed. Send it without an `id`, at most once per second or after every 64 entries. */
+    ack(params: wire.Ack, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Requests a one-time notification when another user comes online. The notification is an outbox entry of the type `notify_when`, and is sent only if the requesting user may see the other user at that time. The request outlives the session. */
+    notifyWhen(params: wire.NotifyWhen, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Registers this device for push notifications, or unregisters it. The registration outlives the session. */
+    device(params: wire.Device, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Creates a persistent room, which keeps its members and messages even when nobody is connected. The user who creates the room becomes its owner. */
+    roomCreate(params: Omit<wire.RoomCreate, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Returns the state of a persistent room. The user must be a member, or the room must be open to them. */
+    roomGet(params: wire.RoomGet, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Sends a message to a persistent room. A successful reply means that the message is durably stored. */
+    send(params: Omit<wire.Send, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.SendReply>;
+    /** Returns one page of a room's log: the entries after an offset, the entries before an offset, or by default the latest entries. */
+    history(params: wire.History, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.HistoryReply>;
+    /** Makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
+    roomJoin(params: Omit<wire.RoomJoin, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. */
+    roomQuit(params: Omit<wire.RoomQuit, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. */
+    roomAdd(params: Omit<wire.RoomAdd, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Removes or bans members, and declines requests to join. Moderators can remove only users whose role is `member`. */
+    roomRemove(params: Omit<wire.RoomRemove, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Returns one page of a room's members, sorted by user ID. */
+    roomMembers(params: wire.RoomMembers, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomMembersReply>;
+    /** Marks a room as read up to an offset, on all of the user's devices. The read position never moves backward. */
+    read(params: wire.Read, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Conversation>;
+    /** Lists the persistent rooms that the user is a member of, most recently active first. */
+    conversations(params: wire.Conversations, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ConversationsReply>;
+    /** Mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values. */
+    conversation(params: wire.ConversationSet, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Updates a room's settings and document. Moderators can change the document's `public` and `members` parts. The owner can change everything except its `server` part. */
+    roomSet(params: Omit<wire.RoomSet, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Permanently deletes a room with its members and history. Only the owner or your backend can do this. For the next 25 hours, requests for the room ID fail with `EXPIRED`, so that a delayed request cannot reach a new room with the same ID. */
+    roomEnd(params: wire.RoomEnd, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Replaces the body of a message. Only its author or your backend can edit a message. */
+    edit(params: Omit<wire.Edit, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.SendReply>;
+    /** Removes the content of a message. Its author, a moderator or your backend can delete a message. The command is idempotent. */
+    delete(params: wire.Delete, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.SendReply>;
+    /** Sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. */
+    cast(params: wire.Cast, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Returns the log entries after a given offset for several rooms at once. */
+    histories(params: wire.Histories, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.HistoriesReply>;
+    /** Adds the user's reaction to a message, or removes it. A member can react once with each key. */
+    react(params: Omit<wire.React, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Reacted>;
+    /** Lists the members who have received or read a message. Members who hide their receipts from this user are left out. */
+    receipts(params: wire.Receipts, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ReceiptsReply>;
+    /** Adds a chunk of text to a streamed message, which is a message sent with `open`. Only its author or your backend can append to it. */
+    append(params: wire.Append, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.AppendReply>;
+    /** Lists the user's scheduled messages, which were sent with `due` and have not been posted yet. With `client_id`, it first updates or cancels one of them. */
+    scheduled(params: wire.Scheduled, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ScheduledReply>;
+    /** Prevents members from writing for a time, even if they leave and rejoin. Anyone who may remove a member may also mute them. */
+    roomMute(params: Omit<wire.RoomMute, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Marks the user as ready or not ready to play. */
+    lobbyReady(params: Omit<wire.LobbyReady, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Starts a lobby's game and marks the owner as ready. The countdown begins if enough players are ready; otherwise the ready check begins. Only the owner can start the game. */
+    lobbyStart(params: Omit<wire.LobbyStart, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Transfers the ownership of a lobby, or names the owner's successors. Only the owner can do this. */
+    lobbyOwner(params: Omit<wire.LobbyOwner, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Reports the state of a game to its lobby and renews the game server's lease. The game server sends it, or the owner if the lobby does not use the launch hook. If it has an `address` or comes from the owner, it also attaches the server, which begins the game. */
+    lobbyServer(params: Omit<wire.LobbyServer, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Returns the join token that a member presents to the game server. It is available while the lobby is in the phase `in_game`. */
+    lobbyToken(params: wire.LobbyToken, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.JoinToken>;
+    /** Moves members between seat types (teams) and updates the user's member data. All changes are applied atomically. */
+    lobbySeat(params: Omit<wire.LobbySeat, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Holds seats for users until they join. It reserves seats for all of the users or fails with `FULL`. Only moderators can reserve seats. As in `room.add`, users who do not allow the caller to add them are skipped. */
+    lobbyReserve(params: Omit<wire.LobbyReserve, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomState>;
+    /** Invites users to a lobby and notifies them through their outboxes. An invite lets a user join once, regardless of the `join` setting. Moderators can always invite. If `join` is `everyone` or `friends`, any member can invite, but without `hold` or `end`. */
+    lobbyInvite(params: Omit<wire.LobbyInvite, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+    /** Returns the public key that a browser needs to subscribe to Web Push. It fails with `NOT_AVAILABLE` if Web Push is not enabled on the server. */
+    webpushKey(params?: wire.WebpushKey, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.WebpushKeyReply>;
+    /** Returns the listed lobbies of one kind. By default it returns only lobbies that can be joined now. It fails with `NOT_READY` while the list is still being assembled. */
+    lobbyList(params: wire.LobbyList, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.LobbyPage>;
+    /** Returns the user's lobby seats and matchmaking tickets. */
+    lobbyMine(params?: wire.LobbyMine, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.LobbyMineReply>;
+    /** Enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns that ticket. */
+    queueJoin(params: wire.QueueJoin, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Ticket>;
+    /** Cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
+    queueLeave(params: wire.QueueLeave, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Empty>;
+}
+declare const NOT_RETRIED: readonly ["ping", "status", "claim", "claim.end", "audience", "room.window", "contact", "contacts", "block", "ack", "notify_when", "device", "history", "room.members", "read", "conversations", "conversation", "cast", "histories", "receipts", "scheduled", "webpush.key"];
+declare const IDEMPOTENT: readonly ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave"];
+declare const DEDUPLICATED: readonly ["publish", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite"];
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
 interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked"> & wire.ConversationSettings>> {
     /** The other user, if this is a direct room. */
@@ -1066,6 +1310,8 @@ export interface Status {
     emoji?: string;
     /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
     ttl_ms?: number;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
 export interface Claim {
@@ -1085,11 +1331,15 @@ export interface Claim {
     priority?: number;
     /** How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes. */
     ttl_ms?: number;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** ClaimEnd removes a status claim. The claim with the next highest priority takes effect. */
 export interface ClaimEnd {
     /** The ID of the claim to remove. */
     id: string;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** Activity reports user input, which keeps the device from becoming away. */
 export interface Activity {
@@ -1128,6 +1378,8 @@ export interface Audience {
     grant?: Grant[];
     /** Who may add the user to persistent rooms. */
     add?: Rule;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** Grant shows some presence fields to one user for a limited time, regardless of the privacy rules. */
 export interface Grant {
@@ -1528,11 +1780,15 @@ export interface QueueJoin {
     ttl_ms?: number;
     /** If true, cancel the user's ticket in another pool of the same exclusive group. Otherwise such a ticket causes the error `ELSEWHERE`. */
     switch?: boolean;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** QueueLeave cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
 export interface QueueLeave {
     /** The name of a matchmaking pool that is configured on the server. */
     pool: string;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** Ticket is the entry of a user or party in a matchmaking queue. */
 export interface Ticket {
@@ -1569,6 +1825,8 @@ export interface QueueClaim {
     pool: string;
     /** The maximum number of tickets to lease. At most 200; defaults to 100. */
     limit?: number;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** QueueClaimReply holds the tickets leased to your matchmaker. */
 export interface QueueClaimReply {
@@ -1589,6 +1847,8 @@ export interface QueueCommit {
     tickets: TicketPick[];
     /** The region of the match, if any. It must be one of the pool's regions. */
     region?: string;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** TicketPick assigns a ticket to a match. */
 export interface TicketPick {
@@ -1608,6 +1868,8 @@ export interface QueueRelease {
     pool: string;
     /** The lease ID that `queue.claim` returned. */
     claim: number;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** RoomJoin makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
 export interface RoomJoin {
@@ -1853,6 +2115,8 @@ export interface RoomMute {
 export interface RoomEnd {
     /** The room ID. */
     room: string;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** RoomMembers returns one page of a room's members, sorted by user ID. */
 export interface RoomMembers {
@@ -1944,6 +2208,8 @@ export interface Delete {
     offset: number;
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** React adds the user's reaction to a message, or removes it. A member can react once with each key. */
 export interface React {
@@ -2017,6 +2283,8 @@ export interface Append {
     end?: boolean;
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** AppendReply confirms that a chunk of a streamed message is stored. */
 export interface AppendReply {
@@ -2129,6 +2397,8 @@ export interface Read {
     offset: number;
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** Conversations lists the persistent rooms that the user is a member of, most recently active first. */
 export interface Conversations {
@@ -2196,6 +2466,8 @@ export interface ConversationSet {
     marked?: boolean;
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** HistoryReply is one page of a room's log. It holds all messages in a range of offsets, in order. */
 export interface HistoryReply {
@@ -2301,6 +2573,8 @@ export interface Contact {
     user: string;
     /** `subscribe` asks to see the other user. `approve` lets them see this user, and can be sent before they ask. `deny` rejects their request or withdraws an approval. `unsubscribe` stops seeing them. `remove` ends both directions and deletes the relationship. */
     action: "subscribe" | "approve" | "deny" | "unsubscribe" | "remove";
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** ContactReply holds the result of a `contact` command. */
 export interface ContactReply {
@@ -2342,6 +2616,8 @@ export interface Block {
     add?: string[];
     /** The users to unblock. */
     remove?: string[];
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** Publish adds an entry to a user's outbox, where it waits until their devices receive it. The token's `caps` must include `publish`; a token without `caps` cannot publish. */
 export interface Publish {
@@ -2375,6 +2651,8 @@ export interface Ack {
     epoch?: string;
     /** Delivery receipts for up to 100 persistent rooms, instead of `outbox`. The other members see the acknowledged entries as delivered. */
     rooms?: RoomAck[];
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** RoomAck is a delivery receipt: a device has received a room's entries up to an offset. */
 export interface RoomAck {
@@ -2393,6 +2671,8 @@ export interface NotifyWhen {
     ttl_ms?: number;
     /** If true, cancel the request instead. */
     end?: boolean;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** Device registers this device for push notifications, or unregisters it. The registration outlives the session. */
 export interface Device {
@@ -2402,6 +2682,8 @@ export interface Device {
     token?: string;
     /** If true, unregister the device as an outbox reader, so that entries no longer wait for it. */
     forget?: boolean;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** WebpushKey returns the public key that a browser needs to subscribe to Web Push. It fails with `NOT_AVAILABLE` if Web Push is not enabled on the server. */
 export type WebpushKey = Record<string, never>;
@@ -2653,7 +2935,7 @@ type Method = Exclude<keyof wire.Command, "id">;
 type Params<M extends Method> = NonNullable<wire.Command[M]>;
 type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
 /** The commands that are safe to retry, either by their `client_id` or because they are idempotent. */
-type Repeatable = Deduplicated | (typeof IDEMPOTENT)[number];
+type Repeatable = (typeof DEDUPLICATED | typeof IDEMPOTENT)[number];
 /** The commands that change a room's members, settings or document. */
 type RoomMethod = "room.join" | "room.quit" | "room.add" | "room.remove" | "room.mute" | "room.set";
 /** A synchronous string store, such as localStorage. */
@@ -2692,6 +2974,3 @@ declare const hidden: (app?: AppState) => boolean;
 declare function listen(reader: Reader, signal: AbortSignal, app?: AppState): void;
 /** A JWT, or a function that fetches one. */
 type TokenSource = string | (() => string | Promise<string>);
-/** The commands that the server deduplicates by their `client_id`. */
-type Deduplicated = "publish" | "room.create" | "send" | "room.join" | "room.quit" | "room.add" | "room.remove" | "room.set" | "edit" | "react" | "room.mute" | "lobby.ready" | "lobby.start" | "lobby.owner" | "lobby.server" | "lobby.seat" | "lobby.reserve" | "lobby.invite";
-declare const IDEMPOTENT: readonly ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave"];

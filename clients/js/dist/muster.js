@@ -89,6 +89,30 @@ function portions(ids, limit = WATCH) {
 // src/events.ts
 const Target = EventTarget;
 // src/commands.ts
+const NOT_RETRIED = [
+	"ping",
+	"status",
+	"claim",
+	"claim.end",
+	"audience",
+	"room.window",
+	"contact",
+	"contacts",
+	"block",
+	"ack",
+	"notify_when",
+	"device",
+	"history",
+	"room.members",
+	"read",
+	"conversations",
+	"conversation",
+	"cast",
+	"histories",
+	"receipts",
+	"scheduled",
+	"webpush.key"
+];
 const IDEMPOTENT = [
 	"room.get",
 	"room.end",
@@ -99,6 +123,26 @@ const IDEMPOTENT = [
 	"lobby.mine",
 	"queue.join",
 	"queue.leave"
+];
+const DEDUPLICATED = [
+	"publish",
+	"room.create",
+	"send",
+	"room.join",
+	"room.quit",
+	"room.add",
+	"room.remove",
+	"room.set",
+	"edit",
+	"react",
+	"room.mute",
+	"lobby.ready",
+	"lobby.start",
+	"lobby.owner",
+	"lobby.server",
+	"lobby.seat",
+	"lobby.reserve",
+	"lobby.invite"
 ];
 // src/retry.ts
 const BACKOFF_MS = {
@@ -269,6 +313,26 @@ async function once(session, method, params, { client_id = "", signal }) {
 		}
 		await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
 	}
+}
+/** @internal Builds the methods of {@link Commands}, each of which retries as its command declares. */
+function bindCommands(session) {
+	const methods = {};
+	for (const method of [
+		...NOT_RETRIED,
+		...IDEMPOTENT,
+		...DEDUPLICATED
+	]) {
+		const name = method.replace(/[._](.)/g, (_, letter) => letter.toUpperCase());
+		methods[name] = async (params = {}, { signal } = {}) => {
+			if (signal?.aborted) throw reasonOf(signal);
+			if (NOT_RETRIED.some((m) => m === method)) return abortable(session.call(method, params), signal);
+			return once(session, method, params, {
+				client_id: params.client_id,
+				signal
+			});
+		};
+	}
+	return methods;
 }
 // src/seats.ts
 const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
@@ -4285,9 +4349,15 @@ var Muster = class extends Target {
 	resumed = false;
 	/** The round-trip time of the last {@link Muster#ping} in milliseconds, or undefined before the first. */
 	latencyMs = void 0;
+	/**
+	* The protocol's commands as methods, for example `commands.roomMembers({ room })`. Prefer the method of Muster where
+	* there is one: for example, only {@link Muster#setClaim} restores a claim after a reconnect.
+	*/
+	commands;
 	constructor(options) {
 		super();
 		this.#client = new Client(this, options);
+		this.commands = bindCommands(this.#client.session);
 	}
 	/** The current connection state. */
 	get connection() {

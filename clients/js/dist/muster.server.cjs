@@ -169,7 +169,7 @@ const bad = (message) => new ApiError({
 	message
 });
 const isId = (id) => typeof id === "string" ? id !== "" : Number.isSafeInteger(id);
-function encode$2(call, request, as) {
+function encode$2(call, request, as, queryId) {
 	const args = [...call.args ?? []];
 	const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
 		const arg = args.shift();
@@ -189,11 +189,13 @@ function encode$2(call, request, as) {
 		if (!call.asUser) throw bad(`${call.method} ${call.path} cannot be called on behalf of a user`);
 		query.set("user", as.user);
 	}
+	if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
+	if (queryId) query.set("client_id", queryId);
 	if (call.id) fields.client_id ||= newClientId();
 	return {
 		target: `${query}` ? `${path}?${query}` : path,
 		body: call.body ? JSON.stringify(fields) : void 0,
-		clientId: call.id ? fields.client_id : void 0
+		clientId: call.id ? fields.client_id : queryId
 	};
 }
 async function decode$1(response) {
@@ -443,7 +445,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/pools/{pool}/tickets",
 			args: [pool],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	joinQueue(pool, request, options) {
@@ -493,7 +496,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/rooms/{room}",
 			args: [room],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	room(room, options) {
@@ -625,7 +629,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/rooms/{room}/messages/{offset}",
 			args: [room, offset],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	edit(room, offset, request, options) {
@@ -670,7 +675,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/rooms/{room}/quit",
 			args: [room],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	read(room, request, options) {
@@ -753,7 +759,8 @@ var Operations = class {
 		return this.call({
 			method: "DELETE",
 			path: "/v1/users/{id}/claims/{claim}",
-			args: [user, claim]
+			args: [user, claim],
+			queryId: true
 		}, void 0, options);
 	}
 	contacts(user, request, options) {
@@ -939,7 +946,7 @@ var Caller = class extends Operations {
 		return other;
 	}
 	async call(call, request, options) {
-		const { target, body, clientId } = encode$2(call, request, this.#as);
+		const { target, body, clientId } = encode$2(call, request, this.#as, options?.client_id);
 		const { urls } = this.#options;
 		const attempt = async (left) => {
 			const at = this.#current.index;

@@ -444,6 +444,8 @@ export interface AppendRequest {
      * safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
      */
     at?: number;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
     /** If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk. */
     end?: boolean;
     /** The text to append. The complete text can be at most 64 KiB. */
@@ -463,6 +465,11 @@ export interface CastRequest {
 }
 /** ClaimTicketsRequest holds the parameters of ClaimTickets. */
 export interface ClaimTicketsRequest {
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
     /** The maximum number of tickets to lease. At most 200; defaults to 100. */
     limit?: number;
 }
@@ -498,6 +505,8 @@ export interface ClusterRequest {
 export interface CommitMatchRequest {
     /** The lease ID that `queue.claim` returned. */
     claim: number;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
     /** The region of the match, if any. It must be one of the pool's regions. */
     region?: string;
     /** The tickets that form the match. */
@@ -511,6 +520,8 @@ export interface ContactRequest {
      * and deletes the relationship.
      */
     action: "subscribe" | "approve" | "deny" | "unsubscribe" | "remove";
+    /** An optional idempotency key: a UUIDv7 or ULID. */
+    client_id?: string;
 }
 export interface ContactRow {
     /** True if a contact request from the other user will be approved automatically. */
@@ -592,6 +603,11 @@ export interface Conversation {
 }
 /** ConversationRequest holds the parameters of Conversation. */
 export interface ConversationRequest {
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
     /** Whether the conversation is hidden from the user's list. */
     hidden?: boolean;
     /**
@@ -739,6 +755,8 @@ export interface DeadReply {
 }
 /** DeviceRequest holds the parameters of Device. */
 export interface DeviceRequest {
+    /** An optional idempotency key: a UUIDv7 or ULID. */
+    client_id?: string;
     /**
      * A token that the push service reported as invalid. Muster stops using it. Cannot be combined with other
      * fields.
@@ -1052,6 +1070,11 @@ export interface JoinQueueRequest {
      * the attributes that the pool allows; the others come from its token.
      */
     attributes?: unknown;
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
     /**
      * The room ID of a party, whose members are matched together. A party is a lobby that has an exclusive group,
      * and the user must own it.
@@ -1568,6 +1591,8 @@ export interface NodeUsage {
 }
 /** NotifyWhenRequest holds the parameters of NotifyWhen. */
 export interface NotifyWhenRequest {
+    /** An optional idempotency key: a UUIDv7 or ULID. */
+    client_id?: string;
     /** If true, cancel the request instead. */
     end?: boolean;
     /** The state to wait for. */
@@ -1804,6 +1829,8 @@ export interface Reaction {
 }
 /** ReadRequest holds the parameters of Read. */
 export interface ReadRequest {
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
     /** The offset of the last entry that the user has seen. */
     offset: number;
 }
@@ -1818,6 +1845,8 @@ export interface ReceiptsReply {
 export interface ReleaseTicketsRequest {
     /** The lease ID that `queue.claim` returned. */
     claim: number;
+    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    client_id?: string;
 }
 /** RoomState is the state of a persistent room, as the requesting user may see it. */
 export interface RemoveMembersReply {
@@ -2400,6 +2429,8 @@ export interface SetAudienceRequest {
     activity?: Rule;
     /** Who may add the user to persistent rooms. */
     add?: Rule;
+    /** An optional idempotency key: a UUIDv7 or ULID. */
+    client_id?: string;
     /** Who may see which kinds of device the user is connected from. */
     devices?: Rule;
     /** Temporary exceptions to the rules, each of which shows some fields to one user. */
@@ -2419,6 +2450,8 @@ export interface SetAudienceRequest {
 export interface SetBlocksRequest {
     /** The users to block. */
     add?: string[];
+    /** An optional idempotency key: a UUIDv7 or ULID. */
+    client_id?: string;
     /** The users to unblock. */
     remove?: string[];
 }
@@ -2426,6 +2459,8 @@ export interface SetBlocksRequest {
 export interface SetClaimRequest {
     /** Any JSON value that describes what the user is doing. At most 2 KiB and 26 levels of nesting. */
     activity?: unknown;
+    /** An optional idempotency key: a UUIDv7 or ULID. */
+    client_id?: string;
     /** The status emoji. At most 32 bytes. */
     emoji?: string;
     /** Your name for the claim. Setting a claim with the same ID replaces it. */
@@ -2470,6 +2505,8 @@ export interface SetRoomRequest {
 }
 /** SetStatusRequest holds the parameters of SetStatus. */
 export interface SetStatusRequest {
+    /** An optional idempotency key: a UUIDv7 or ULID. */
+    client_id?: string;
     /** The status emoji. At most 32 bytes. */
     emoji?: string;
     /**
@@ -2734,6 +2771,8 @@ interface Call {
     body?: boolean;
     /** A client id makes it happen once. */
     id?: boolean;
+    /** It takes a client id in the URL. */
+    queryId?: boolean;
     /** It may be made in a user's name. */
     asUser?: boolean;
     /** A second one would be done, too. */
@@ -2744,6 +2783,8 @@ interface Call {
 interface CallOptions {
     /** Aborts the call, which then rejects with the signal's reason. The request may still have been applied. */
     signal?: AbortSignal;
+    /** The idempotency key for a write that has no request body, such as `quitRoom`. Other calls reject it. */
+    client_id?: string;
 }
 interface SignerOptions {
     /** The `iss` claim. Must match the server's `issuer` setting. */

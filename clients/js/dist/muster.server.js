@@ -175,7 +175,7 @@ const bad = (message) => new ApiError({
 /** @internal An id that is the same to the server as to the caller. */
 const isId = (id) => typeof id === "string" ? id !== "" : Number.isSafeInteger(id);
 /** @internal What each try of a call sends. `as` is in whose name. */
-function encode$2(call, request, as) {
+function encode$2(call, request, as, queryId) {
 	const args = [...call.args ?? []];
 	const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
 		const arg = args.shift();
@@ -195,11 +195,13 @@ function encode$2(call, request, as) {
 		if (!call.asUser) throw bad(`${call.method} ${call.path} cannot be called on behalf of a user`);
 		query.set("user", as.user);
 	}
+	if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
+	if (queryId) query.set("client_id", queryId);
 	if (call.id) fields.client_id ||= newClientId();
 	return {
 		target: `${query}` ? `${path}?${query}` : path,
 		body: call.body ? JSON.stringify(fields) : void 0,
-		clientId: call.id ? fields.client_id : void 0
+		clientId: call.id ? fields.client_id : queryId
 	};
 }
 /** @internal Reads an answer. */
@@ -541,7 +543,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/pools/{pool}/tickets",
 			args: [pool],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	/**
@@ -618,7 +621,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/rooms/{room}",
 			args: [room],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	/** Get a persistent room. */
@@ -772,7 +776,8 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/rooms/{room}/messages/{offset}",
 			args: [room, offset],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	/**
@@ -825,7 +830,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/rooms/{room}/quit",
 			args: [room],
-			asUser: true
+			asUser: true,
+			queryId: true
 		}, void 0, options);
 	}
 	/** Mark a room as read for a user. */
@@ -934,7 +940,8 @@ var Operations = class {
 		return this.call({
 			method: "DELETE",
 			path: "/v1/users/{id}/claims/{claim}",
-			args: [user, claim]
+			args: [user, claim],
+			queryId: true
 		}, void 0, options);
 	}
 	/** List a user's contacts, contact requests and blocks. */
@@ -1182,7 +1189,7 @@ var Caller = class extends Operations {
 		return other;
 	}
 	async call(call, request, options) {
-		const { target, body, clientId } = encode$2(call, request, this.#as);
+		const { target, body, clientId } = encode$2(call, request, this.#as, options?.client_id);
 		const { urls } = this.#options;
 		const attempt = async (left) => {
 			const at = this.#current.index;

@@ -23,6 +23,7 @@ export { Room } from "./room.js";
 export { applied } from "./seats.js";
 export { messageId } from "./tab.js";
 export { View } from "./view.js";
+export type { Commands } from "./commands.js";
 export type { Conversation } from "./conversations.js";
 export type { MusterEvent, MusterEvents } from "./events.js";
 export type { Lobbies, LobbyQuery } from "./lobbies.js";

@@ -1,12 +1,13 @@
 import { MIN_TTL_MS } from "./claims.js";
 import { Client } from "./client.js";
+import type { Commands } from "./commands.js";
 import type { Answer, Method, Params } from "./conn.js";
 import type { Conversation } from "./conversations.js";
 import type { MusterError } from "./error.js";
 import { type MusterEvents, Target } from "./events.js";
 import { grow } from "./growing.js";
 import type { Lobbies } from "./lobbies.js";
-import { type RoomMethod, once } from "./once.js";
+import { type RoomMethod, bindCommands, once } from "./once.js";
 import type { CreateOptions, MusterOptions, PublishOptions, SendOptions } from "./options.js";
 import type { Push } from "./push.js";
 import type { Ticks } from "./receipts.js";
@@ -37,9 +38,16 @@ export class Muster extends Target<MusterEvents> {
   /** The round-trip time of the last {@link Muster#ping} in milliseconds, or undefined before the first. */
   latencyMs: number | undefined = undefined;
 
+  /**
+   * The protocol's commands as methods, for example `commands.roomMembers({ room })`. Prefer the method of Muster where
+   * there is one: for example, only {@link Muster#setClaim} restores a claim after a reconnect.
+   */
+  readonly commands: Commands;
+
   constructor(options: MusterOptions) {
     super();
     this.#client = new Client(this, options);
+    this.commands = bindCommands(this.#client.session);
   }
 
   /** The current connection state. */

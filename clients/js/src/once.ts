@@ -1,4 +1,4 @@
-import { type Deduplicated, IDEMPOTENT } from "./commands.js";
+import { type Commands, DEDUPLICATED, IDEMPOTENT, NOT_RETRIED } from "./commands.js";
 import type { Answer, Params } from "./conn.js";
 import { asError } from "./error.js";
 import type { OnceOptions } from "./options.js";
@@ -9,7 +9,7 @@ import { messageId } from "./tab.js";
 const OUTBOX_FULL = 127;
 
 /** The commands that are safe to retry, either by their `client_id` or because they are idempotent. */
-export type Repeatable = Deduplicated | (typeof IDEMPOTENT)[number];
+export type Repeatable = (typeof DEDUPLICATED | typeof IDEMPOTENT)[number];
 /** The commands that change a room's members, settings or document. */
 export type RoomMethod = "room.join" | "room.quit" | "room.add" | "room.remove" | "room.mute" | "room.set";
 
@@ -43,4 +43,18 @@ export async function once<M extends Repeatable>(
       await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
     }
   }
+}
+
+/** @internal Builds the methods of {@link Commands}, each of which retries as its command declares. */
+export function bindCommands(session: Session): Commands {
+  const methods: Record<string, unknown> = {};
+  for (const method of [...NOT_RETRIED, ...IDEMPOTENT, ...DEDUPLICATED]) {
+    const name = method.replace(/[._](.)/g, (_, letter) => letter.toUpperCase());
+    methods[name] = async (params: OnceOptions = {}, { signal }: OnceOptions = {}) => {
+      if (signal?.aborted) throw reasonOf(signal);
+      if (NOT_RETRIED.some((m) => m === method)) return abortable(session.call(method, params as never), signal);
+      return once(session, method as Repeatable, params as never, { client_id: params.client_id, signal });
+    };
+  }
+  return methods as unknown as Commands;
 }

@@ -325,6 +325,8 @@ export interface Status {
   emoji?: string;
   /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
   ttl_ms?: number;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
@@ -345,12 +347,16 @@ export interface Claim {
   priority?: number;
   /** How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes. */
   ttl_ms?: number;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** ClaimEnd removes a status claim. The claim with the next highest priority takes effect. */
 export interface ClaimEnd {
   /** The ID of the claim to remove. */
   id: string;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** Activity reports user input, which keeps the device from becoming away. */
@@ -393,6 +399,8 @@ export interface Audience {
   grant?: Grant[];
   /** Who may add the user to persistent rooms. */
   add?: Rule;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** Grant shows some presence fields to one user for a limited time, regardless of the privacy rules. */
@@ -820,12 +828,16 @@ export interface QueueJoin {
   ttl_ms?: number;
   /** If true, cancel the user's ticket in another pool of the same exclusive group. Otherwise such a ticket causes the error `ELSEWHERE`. */
   switch?: boolean;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** QueueLeave cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
 export interface QueueLeave {
   /** The name of a matchmaking pool that is configured on the server. */
   pool: string;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** Ticket is the entry of a user or party in a matchmaking queue. */
@@ -864,6 +876,8 @@ export interface QueueClaim {
   pool: string;
   /** The maximum number of tickets to lease. At most 200; defaults to 100. */
   limit?: number;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** QueueClaimReply holds the tickets leased to your matchmaker. */
@@ -886,6 +900,8 @@ export interface QueueCommit {
   tickets: TicketPick[];
   /** The region of the match, if any. It must be one of the pool's regions. */
   region?: string;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** TicketPick assigns a ticket to a match. */
@@ -908,6 +924,8 @@ export interface QueueRelease {
   pool: string;
   /** The lease ID that `queue.claim` returned. */
   claim: number;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** RoomJoin makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
@@ -1172,6 +1190,8 @@ export interface RoomMute {
 export interface RoomEnd {
   /** The room ID. */
   room: string;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** RoomMembers returns one page of a room's members, sorted by user ID. */
@@ -1270,6 +1290,8 @@ export interface Delete {
   offset: number;
   /** Use the direct room with this user, instead of naming a `room`. */
   user?: string;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** React adds the user's reaction to a message, or removes it. A member can react once with each key. */
@@ -1350,6 +1372,8 @@ export interface Append {
   end?: boolean;
   /** Use the direct room with this user, instead of naming a `room`. */
   user?: string;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** AppendReply confirms that a chunk of a streamed message is stored. */
@@ -1474,6 +1498,8 @@ export interface Read {
   offset: number;
   /** Use the direct room with this user, instead of naming a `room`. */
   user?: string;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** Conversations lists the persistent rooms that the user is a member of, most recently active first. */
@@ -1546,6 +1572,8 @@ export interface ConversationSet {
   marked?: boolean;
   /** Use the direct room with this user, instead of naming a `room`. */
   user?: string;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** HistoryReply is one page of a room's log. It holds all messages in a range of offsets, in order. */
@@ -1656,6 +1684,8 @@ export interface Contact {
   user: string;
   /** `subscribe` asks to see the other user. `approve` lets them see this user, and can be sent before they ask. `deny` rejects their request or withdraws an approval. `unsubscribe` stops seeing them. `remove` ends both directions and deletes the relationship. */
   action: "subscribe" | "approve" | "deny" | "unsubscribe" | "remove";
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** ContactReply holds the result of a `contact` command. */
@@ -1702,6 +1732,8 @@ export interface Block {
   add?: string[];
   /** The users to unblock. */
   remove?: string[];
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** Publish adds an entry to a user's outbox, where it waits until their devices receive it. The token's `caps` must include `publish`; a token without `caps` cannot publish. */
@@ -1738,6 +1770,8 @@ export interface Ack {
   epoch?: string;
   /** Delivery receipts for up to 100 persistent rooms, instead of `outbox`. The other members see the acknowledged entries as delivered. */
   rooms?: RoomAck[];
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** RoomAck is a delivery receipt: a device has received a room's entries up to an offset. */
@@ -1758,6 +1792,8 @@ export interface NotifyWhen {
   ttl_ms?: number;
   /** If true, cancel the request instead. */
   end?: boolean;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** Device registers this device for push notifications, or unregisters it. The registration outlives the session. */
@@ -1768,6 +1804,8 @@ export interface Device {
   token?: string;
   /** If true, unregister the device as an outbox reader, so that entries no longer wait for it. */
   forget?: boolean;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
 }
 
 /** WebpushKey returns the public key that a browser needs to subscribe to Web Push. It fails with `NOT_AVAILABLE` if Web Push is not enabled on the server. */

@@ -99,6 +99,9 @@ components:
         add:
           $ref: "#/components/schemas/Rule"
           description: Who may add the user to persistent rooms.
+        client_id:
+          description: "An optional idempotency key: a UUIDv7 or ULID."
+          type: string
         devices:
           $ref: "#/components/schemas/Rule"
           description: Who may see which kinds of device the user is connected from.
@@ -129,6 +132,9 @@ components:
       properties:
         activity:
           description: Any JSON value that describes what the user is doing. At most 2 KiB and 26 levels of nesting.
+        client_id:
+          description: "An optional idempotency key: a UUIDv7 or ULID."
+          type: string
         emoji:
           description: The status emoji. At most 32 bytes.
           type: string
@@ -432,6 +438,9 @@ components:
     DeviceRequestBody:
       additionalProperties: false
       properties:
+        client_id:
+          description: "An optional idempotency key: a UUIDv7 or ULID."
+          type: string
         dead:
           description: A token that the push service reported as invalid. Muster stops using it. Cannot be combined with other fields.
           maxLength: 4096
@@ -746,6 +755,9 @@ components:
             - unsubscribe
             - remove
           type: string
+        client_id:
+          description: "An optional idempotency key: a UUIDv7 or ULID."
+          type: string
       required:
         - action
       type: object
@@ -903,6 +915,9 @@ components:
     NotifyWhenRequestBody:
       additionalProperties: false
       properties:
+        client_id:
+          description: "An optional idempotency key: a UUIDv7 or ULID."
+          type: string
         end:
           description: If true, cancel the request instead.
           type: boolean
@@ -1238,6 +1253,9 @@ components:
               - description: An invalid item gets an error in its own result and does not fail the request.
           maxItems: 1000
           type: array
+        client_id:
+          description: "An optional idempotency key: a UUIDv7 or ULID."
+          type: string
         remove:
           description: The users to unblock.
           items:
@@ -1589,6 +1607,9 @@ components:
     StatusRequestBody:
       additionalProperties: false
       properties:
+        client_id:
+          description: "An optional idempotency key: a UUIDv7 or ULID."
+          type: string
         emoji:
           description: The status emoji. At most 32 bytes.
           type: string
@@ -4783,6 +4804,9 @@ paths:
               additionalProperties: false
               description: QueueClaim leases the oldest tickets of a pool to your own matchmaker for 60 seconds. Only your backend can call it.
               properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
                 limit:
                   description: The maximum number of tickets to lease. At most 200; defaults to 100.
                   type: integer
@@ -4845,6 +4869,9 @@ paths:
                 claim:
                   description: The lease ID that `queue.claim` returned.
                   type: integer
+                client_id:
+                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  type: string
                 region:
                   description: The region of the match, if any. It must be one of the pool's regions.
                   type: string
@@ -4926,6 +4953,9 @@ paths:
                 claim:
                   description: The lease ID that `queue.claim` returned.
                   type: integer
+                client_id:
+                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  type: string
               required:
                 - claim
               type: object
@@ -4984,6 +5014,13 @@ paths:
           schema:
             description: The user to act as. If absent, the request acts as your backend.
             maxLength: 128
+            type: string
+        - description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+          explode: false
+          in: query
+          name: client_id
+          schema:
+            description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
             type: string
       responses:
         "200":
@@ -5048,6 +5085,9 @@ paths:
               properties:
                 attributes:
                   description: The attributes to match on, as a JSON object of strings and numbers. At most 1 KiB. A client can set only the attributes that the pool allows; the others come from its token.
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
                 party:
                   description: The room ID of a party, whose members are matched together. A party is a lobby that has an exclusive group, and the user must own it.
                   type: string
@@ -5554,6 +5594,13 @@ paths:
             description: The ID of a persistent room, for example team:general.
             pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
             patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: "An optional idempotency key: a UUIDv7 or ULID."
+          explode: false
+          in: query
+          name: client_id
+          schema:
+            description: "An optional idempotency key: a UUIDv7 or ULID."
             type: string
       responses:
         "200":
@@ -7172,6 +7219,13 @@ paths:
             format: int64
             minimum: 1
             type: integer
+        - description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+          explode: false
+          in: query
+          name: client_id
+          schema:
+            description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+            type: string
       responses:
         "200":
           content:
@@ -7329,6 +7383,9 @@ paths:
                 at:
                   description: The position of the chunk in the text, in UTF-8 bytes. Bytes that are already stored are skipped, so you can safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
                   type: integer
+                client_id:
+                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  type: string
                 end:
                   description: If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk.
                   type: boolean
@@ -7541,6 +7598,13 @@ paths:
             pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
             patternDescription: the ID of a persistent room, such as team:general
             type: string
+        - description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+          explode: false
+          in: query
+          name: client_id
+          schema:
+            description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+            type: string
       responses:
         "200":
           content:
@@ -7603,6 +7667,9 @@ paths:
               additionalProperties: false
               description: Read marks a room as read up to an offset, on all of the user's devices. The read position never moves backward.
               properties:
+                client_id:
+                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  type: string
                 offset:
                   description: The offset of the last entry that the user has seen.
                   type: integer
@@ -8183,6 +8250,13 @@ paths:
               - alice
             maxLength: 128
             type: string
+        - description: "An optional idempotency key: a UUIDv7 or ULID."
+          explode: false
+          in: query
+          name: client_id
+          schema:
+            description: "An optional idempotency key: a UUIDv7 or ULID."
+            type: string
         - description: The ID of the claim.
           in: path
           name: claim
@@ -8571,6 +8645,9 @@ paths:
               additionalProperties: false
               description: ConversationSet mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values.
               properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
                 hidden:
                   description: Whether the conversation is hidden from the user's list.
                   type: boolean

@@ -25,10 +25,10 @@ namespace Muster.Internal {
 			if (!(command is Status status) || status.State == "invisible") return; // which leaves the status as it is
 			kept.Remove("manual");
 			if (status.TtlMs == 0) return;
-			Hold(new Claim {
-				Id = "manual", Source = "manual", State = string.IsNullOrEmpty(status.State) ? "online" : status.State,
-				Text = status.Text, Emoji = status.Emoji, TtlMs = status.TtlMs,
-			});
+			var manual = Claim.FromJson(status.ToJson()); // a claim has every field of a status
+			manual.Id = manual.Source = "manual";
+			if (manual.State == "") manual.State = "online";
+			Hold(manual);
 		}
 
 		void Hold(Claim claim) {

@@ -250,7 +250,7 @@ export abstract class Operations {
    * is idempotent.
    */
   leaveQueue(pool: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/pools/{pool}/tickets", args: [pool], asUser: true }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/pools/{pool}/tickets", args: [pool], asUser: true, queryId: true }, undefined, options);
   }
 
   /**
@@ -301,7 +301,7 @@ export abstract class Operations {
    * room ID fail with EXPIRED. The operation is idempotent.
    */
   endRoom(room: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/rooms/{room}", args: [room], asUser: true }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/rooms/{room}", args: [room], asUser: true, queryId: true }, undefined, options);
   }
 
   /** Get a persistent room. */
@@ -375,7 +375,7 @@ export abstract class Operations {
 
   /** Delete a message. The message stays in the log as an entry without a body. The operation is idempotent. */
   delete(room: string, offset: number, options?: CallOptions): Promise<SendReply> {
-    return this.call({ method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}", args: [room, offset], asUser: true }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}", args: [room, offset], asUser: true, queryId: true }, undefined, options);
   }
 
   /**
@@ -403,7 +403,7 @@ export abstract class Operations {
 
   /** Quit a room as a user. The room's log records that the user left, not that they were removed. */
   quitRoom(room: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/quit", args: [room], asUser: true }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/quit", args: [room], asUser: true, queryId: true }, undefined, options);
   }
 
   /** Mark a room as read for a user. */
@@ -469,7 +469,7 @@ export abstract class Operations {
 
   /** Remove a status claim. */
   endClaim(user: string, claim: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/users/{id}/claims/{claim}", args: [user, claim] }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/users/{id}/claims/{claim}", args: [user, claim], queryId: true }, undefined, options);
   }
 
   /** List a user's contacts, contact requests and blocks. */
@@ -723,6 +723,8 @@ export interface AppendRequest {
    * safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
    */
   at?: number;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
   /** If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk. */
   end?: boolean;
   /** The text to append. The complete text can be at most 64 KiB. */
@@ -744,6 +746,11 @@ export interface CastRequest {
 
 /** ClaimTicketsRequest holds the parameters of ClaimTickets. */
 export interface ClaimTicketsRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
   /** The maximum number of tickets to lease. At most 200; defaults to 100. */
   limit?: number;
 }
@@ -783,6 +790,8 @@ export interface ClusterRequest {
 export interface CommitMatchRequest {
   /** The lease ID that `queue.claim` returned. */
   claim: number;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
   /** The region of the match, if any. It must be one of the pool's regions. */
   region?: string;
   /** The tickets that form the match. */
@@ -797,6 +806,8 @@ export interface ContactRequest {
    * and deletes the relationship.
    */
   action: "subscribe" | "approve" | "deny" | "unsubscribe" | "remove";
+  /** An optional idempotency key: a UUIDv7 or ULID. */
+  client_id?: string;
 }
 
 export interface ContactRow {
@@ -883,6 +894,11 @@ export interface Conversation {
 
 /** ConversationRequest holds the parameters of Conversation. */
 export interface ConversationRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
   /** Whether the conversation is hidden from the user's list. */
   hidden?: boolean;
   /**
@@ -1039,6 +1055,8 @@ export interface DeadReply {
 
 /** DeviceRequest holds the parameters of Device. */
 export interface DeviceRequest {
+  /** An optional idempotency key: a UUIDv7 or ULID. */
+  client_id?: string;
   /**
    * A token that the push service reported as invalid. Muster stops using it. Cannot be combined with other
    * fields.
@@ -1375,6 +1393,11 @@ export interface JoinQueueRequest {
    * the attributes that the pool allows; the others come from its token.
    */
   attributes?: unknown;
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
   /**
    * The room ID of a party, whose members are matched together. A party is a lobby that has an exclusive group,
    * and the user must own it.
@@ -1916,6 +1939,8 @@ export interface NodeUsage {
 
 /** NotifyWhenRequest holds the parameters of NotifyWhen. */
 export interface NotifyWhenRequest {
+  /** An optional idempotency key: a UUIDv7 or ULID. */
+  client_id?: string;
   /** If true, cancel the request instead. */
   end?: boolean;
   /** The state to wait for. */
@@ -2174,6 +2199,8 @@ export interface Reaction {
 
 /** ReadRequest holds the parameters of Read. */
 export interface ReadRequest {
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
   /** The offset of the last entry that the user has seen. */
   offset: number;
 }
@@ -2190,6 +2217,8 @@ export interface ReceiptsReply {
 export interface ReleaseTicketsRequest {
   /** The lease ID that `queue.claim` returned. */
   claim: number;
+  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  client_id?: string;
 }
 
 /** RoomState is the state of a persistent room, as the requesting user may see it. */
@@ -2804,6 +2833,8 @@ export interface SetAudienceRequest {
   activity?: Rule;
   /** Who may add the user to persistent rooms. */
   add?: Rule;
+  /** An optional idempotency key: a UUIDv7 or ULID. */
+  client_id?: string;
   /** Who may see which kinds of device the user is connected from. */
   devices?: Rule;
   /** Temporary exceptions to the rules, each of which shows some fields to one user. */
@@ -2824,6 +2855,8 @@ export interface SetAudienceRequest {
 export interface SetBlocksRequest {
   /** The users to block. */
   add?: string[];
+  /** An optional idempotency key: a UUIDv7 or ULID. */
+  client_id?: string;
   /** The users to unblock. */
   remove?: string[];
 }
@@ -2832,6 +2865,8 @@ export interface SetBlocksRequest {
 export interface SetClaimRequest {
   /** Any JSON value that describes what the user is doing. At most 2 KiB and 26 levels of nesting. */
   activity?: unknown;
+  /** An optional idempotency key: a UUIDv7 or ULID. */
+  client_id?: string;
   /** The status emoji. At most 32 bytes. */
   emoji?: string;
   /** Your name for the claim. Setting a claim with the same ID replaces it. */
@@ -2879,6 +2914,8 @@ export interface SetRoomRequest {
 
 /** SetStatusRequest holds the parameters of SetStatus. */
 export interface SetStatusRequest {
+  /** An optional idempotency key: a UUIDv7 or ULID. */
+  client_id?: string;
   /** The status emoji. At most 32 bytes. */
   emoji?: string;
   /**

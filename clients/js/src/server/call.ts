@@ -36,7 +36,7 @@ const bad = (message: string) => new ApiError({ code: 107, name: "BAD_REQUEST", 
 export const isId = (id: unknown): boolean => (typeof id === "string" ? id !== "" : Number.isSafeInteger(id));
 
 /** @internal What each try of a call sends. `as` is in whose name. */
-export function encode(call: Call, request: object | undefined, as: { user: string } | undefined) {
+export function encode(call: Call, request: object | undefined, as: { user: string } | undefined, queryId?: string) {
   const args = [...(call.args ?? [])];
   const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
     const arg = args.shift() as string;
@@ -57,11 +57,13 @@ export function encode(call: Call, request: object | undefined, as: { user: stri
     if (!call.asUser) throw bad(`${call.method} ${call.path} cannot be called on behalf of a user`);
     query.set("user", as.user);
   }
+  if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
+  if (queryId) query.set("client_id", queryId);
   if (call.id) fields.client_id ||= newClientId();
   return {
     target: `${query}` ? `${path}?${query}` : path,
     body: call.body ? JSON.stringify(fields) : undefined,
-    clientId: call.id ? (fields.client_id as string) : undefined,
+    clientId: call.id ? (fields.client_id as string) : queryId,
   };
 }
 

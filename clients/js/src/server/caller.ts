@@ -66,7 +66,7 @@ export class Caller extends Operations {
   }
 
   protected async call<T>(call: Call, request: object | undefined, options: CallOptions | undefined): Promise<T> {
-    const { target, body, clientId } = encode(call, request, this.#as);
+    const { target, body, clientId } = encode(call, request, this.#as, options?.client_id);
     const { urls } = this.#options;
     const attempt = async (left: number) => {
       const at = this.#current.index;

@@ -9,6 +9,8 @@ export interface Call {
   body?: boolean;
   /** A client id makes it happen once. */
   id?: boolean;
+  /** It takes a client id in the URL. */
+  queryId?: boolean;
   /** It may be made in a user's name. */
   asUser?: boolean;
   /** A second one would be done, too. */
@@ -20,4 +22,6 @@ export interface Call {
 export interface CallOptions {
   /** Aborts the call, which then rejects with the signal's reason. The request may still have been applied. */
   signal?: AbortSignal;
+  /** The idempotency key for a write that has no request body, such as `quitRoom`. Other calls reject it. */
+  client_id?: string;
 }

@@ -7,14 +7,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"muster/clients/wire"
 )
 
 // What the document does not say in a form for programs.
 var (
 	// unrepeatable operations would be done twice.
 	unrepeatable = []string{"cast"}
-	// foreignID: their client_id names another request's message.
-	foreignID = []string{"scheduled"}
 	// wrapped operations have a method that is written by hand around the generated one.
 	wrapped = []string{"publish"}
 	// zeroCounts is x-zero-counts for fields that are not of the protocol.
@@ -77,6 +77,7 @@ type operation struct {
 	answer                  *value  // nil: it says nothing
 	body, stream            bool    // it sends JSON; its answer is none
 	asUser, id              bool    // it may be made in a user's name; a client id makes it happen once
+	queryID                 bool    // it takes a client_id in the query
 	once, wrapped           bool
 }
 
@@ -141,6 +142,8 @@ func (a *api) operation(method, path string, d described) *operation {
 			inPath[p.Name] = v
 		case p.Name == "user" && strings.HasPrefix(p.Description, "The user to act as"):
 			o.asUser = true
+		case p.Name == "client_id": // an option, so that an operation without other fields needs no request
+			o.queryID = true
 		case p.In == "query" && p.Name != "app":
 			f := field{name: p.Name, doc: p.Description, value: v, required: p.Required, query: true}
 			request.fields = append(request.fields, f)
@@ -156,7 +159,7 @@ func (a *api) operation(method, path string, d described) *operation {
 	if o.body = d.RequestBody.Content != nil; o.body {
 		body := a.resolve(d.RequestBody.json())
 		request.fields = append(request.fields, a.fields(body, request.name, false)...)
-		o.id = body.Properties["client_id"] != nil && !slices.Contains(foreignID, d.OperationID)
+		o.id = wire.SpecOfOperation(d.OperationID).GetRetry() == wire.CommandSpec_CLIENT_ID
 	}
 	if o.body || len(request.fields) > 0 {
 		o.request, a.objects[request.name] = request, request

@@ -81,6 +81,7 @@ func (m *module) copy(w *bytes.Buffer, f *file, fn *ast.FuncDecl, words []string
 			})
 			switch {
 			case byHand[i][x.name], i == 1 && words[1] == "of":
+			case j < 0 && x.name == "ClientId": // an idempotency key belongs to the request, not to the data
 			case j < 0:
 				wrong = append(wrong, fmt.Errorf(
 					"%s of %s has no counterpart of its name and type in %s: see to it there, or say %s%s: WHY",

@@ -55,9 +55,9 @@ func writeEnum(g *protogen.GeneratedFile, e *protogen.Enum) {
 func call(f *protogen.Field) (enc, dec string, err error) {
 	kind, list, opt := f.Desc.Kind(), f.Desc.IsList(), f.Desc.HasOptionalKeyword()
 	switch {
-	case option(f, optionAsObject) && list && isMessage(f):
+	case optionsOf(f).AsObject && list && isMessage(f):
 		return "putDevices", "devices", nil
-	case option(f, optionRawJSON) && kind == protoreflect.StringKind && !list && !opt:
+	case optionsOf(f).RawJSON && kind == protoreflect.StringKind && !list && !opt:
 		return "putRaw", "raw", nil
 	case isMessage(f) && list:
 		return "putMessages", "messages", nil

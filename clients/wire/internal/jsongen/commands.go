@@ -2,95 +2,90 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"google.golang.org/protobuf/compiler/protogen"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/reflect/protoregistry"
-	"google.golang.org/protobuf/types/descriptorpb"
-	"google.golang.org/protobuf/types/dynamicpb"
 )
 
-// command is a method of Command with its option spec. The option is read dynamically, so that this plugin does not
-// depend on the package that it generates.
+// command is a method of Command with its declaration.
 type command struct {
-	field *protogen.Field
-	spec  protoreflect.Message
-	// The names of the spec's enum values, such as ROOM.
-	owner, permission, retry string
-	// The comment of the permission's enum value.
-	allowedFor string
+	spec
+	name         string          // on the wire, such as room.join
+	field, reply *protogen.Field // the fields of Command and of Reply
+	routes       []route
+	allowedFor   string // the comment of the permission's enum value
 }
 
-// takeCommands returns the declared commands. It removes CommandSpec from the file's messages: that message is never
-// sent, so it gets no codec and no SDK type.
+// takeCommands returns the declared commands. It removes CommandSpec and Route from the file's messages: they are never
+// sent, so they get no codec and no SDK type.
 func takeCommands(f *protogen.File) ([]command, error) {
-	find := func(name protoreflect.Name) int {
-		return slices.IndexFunc(f.Messages, func(m *protogen.Message) bool { return m.Desc.Name() == name })
-	}
-	at := find("CommandSpec")
-	comments := map[string]string{}
-	for _, e := range f.Messages[at].Enums {
+	messages, comments := map[string]*protogen.Message{}, map[string]string{}
+	f.Messages = slices.DeleteFunc(f.Messages, func(m *protogen.Message) bool {
+		messages[m.GoIdent.GoName] = m
+		return m.GoIdent.GoName == "CommandSpec" || m.GoIdent.GoName == "Route"
+	})
+	for _, e := range messages["CommandSpec"].Enums {
 		for _, v := range e.Values {
 			comments[string(v.Desc.Name())] = prose(v.Comments.Trailing)
 		}
 	}
-	f.Messages = slices.Delete(f.Messages, at, at+1)
-
 	var commands []command
-	for _, field := range f.Messages[find("Command")].Oneofs[0].Fields {
-		c, err := readCommand(field)
-		if err == nil {
-			err = c.validate()
+	for _, field := range messages["Command"].Oneofs[0].Fields {
+		o, name := optionsOf(field), jsonName(field)
+		c := command{o.Spec, name, field, findField(messages["Reply"], name), o.Routes, comments[o.Spec.Permission]}
+		if err := c.validate(); err != nil {
+			return nil, fmt.Errorf("command %s: %w", name, err)
 		}
-		if err != nil {
-			return nil, fmt.Errorf("command %s: %w", jsonName(field), err)
-		}
-		c.allowedFor = comments[c.permission]
 		commands = append(commands, c)
 	}
 	return commands, nil
 }
 
-func readCommand(field *protogen.Field) (command, error) {
-	extension := dynamicpb.NewExtensionType(field.Desc.ParentFile().Extensions().ByName("spec"))
-	types, options := new(protoregistry.Types), new(descriptorpb.FieldOptions)
-	encoded, err := proto.Marshal(field.Desc.Options())
-	err = errors.Join(err, types.RegisterExtension(extension))
-	if err := errors.Join(err, proto.UnmarshalOptions{Resolver: types}.Unmarshal(encoded, options)); err != nil {
-		return command{}, err
+// findField returns the field that has the given name on the wire, or nil.
+func findField(m *protogen.Message, name string) *protogen.Field {
+	if i := slices.IndexFunc(m.Fields, func(f *protogen.Field) bool { return jsonName(f) == name }); i >= 0 {
+		return m.Fields[i]
 	}
-	spec := options.ProtoReflect().Get(extension.TypeDescriptor()).Message()
-	enum := func(name protoreflect.Name) string {
-		f := spec.Descriptor().Fields().ByName(name)
-		return string(f.Enum().Values().ByNumber(spec.Get(f).Enum()).Name())
-	}
-	return command{
-		field: field, spec: spec, owner: enum("owner"), permission: enum("permission"), retry: enum("retry"),
-	}, nil
+	return nil
 }
 
 // validate rejects a declaration that is incomplete, or that relies on a field which the command's message lacks.
 func (c command) validate() error {
-	for _, name := range []protoreflect.Name{"permission", "owner", "writes"} {
-		if !c.spec.Has(c.spec.Descriptor().Fields().ByName(name)) {
+	missing := func(name string, absent bool) error {
+		if absent {
 			return fmt.Errorf("the option (spec) must set %s; see CommandSpec in muster.proto", name)
 		}
+		return nil
 	}
-	needs := map[string]protoreflect.Name{"ROOM": "room", "QUEUE": "pool", "CLIENT_ID": "client_id"}
-	for _, value := range []string{c.owner, c.retry} {
-		name, needed := needs[value]
-		f := c.field.Message.Desc.Fields().ByName(name)
-		if needed && (f == nil || f.Kind() != protoreflect.StringKind || f.IsList()) {
-			return fmt.Errorf("%s requires a string field named %s", value, name)
+	needs := func(name, by string, needed bool) error {
+		f := findField(c.field.Message, name)
+		if needed && (f == nil || f.Desc.Kind() != protoreflect.StringKind || f.Desc.IsList()) {
+			return fmt.Errorf("%s requires a string field named %s", by, name)
 		}
+		return nil
+	}
+	err := cmp.Or(
+		missing("permission", c.Permission == ""), missing("owner", c.Owner == ""), missing("writes", c.Writes == nil),
+		needs("room", "ROOM", c.Owner == "ROOM"), needs("pool", "QUEUE", c.Owner == "QUEUE"),
+		needs("client_id", "CLIENT_ID", c.Retry == "CLIENT_ID"),
+		needs("client_id", "writes: true", c.Writes != nil && *c.Writes),
+	)
+	switch {
+	case err != nil:
+		return err
+	case c.Retry == "CLIENT_ID" && (c.IgnoresClientID || !*c.Writes):
+		return errors.New("CLIENT_ID requires writes: true, and cannot be combined with ignores_client_id")
+	case c.reply == nil:
+		return errors.New("the message Reply needs a field with the same name and json_name")
+	case c.Owner != "EDGE" && len(c.routes) == 0:
+		return errors.New("the option (http) is missing; see Route in muster.proto")
 	}
 	return nil
 }
@@ -101,7 +96,7 @@ func writeNames(g *protogen.GeneratedFile, commands []command) {
 	g.P("func (x *Command) Name() string {")
 	g.P("switch x.GetMethod().(type) {")
 	for _, c := range commands {
-		g.P("case *", c.field.GoIdent, ": return ", strconv.Quote(jsonName(c.field)))
+		g.P("case *", c.field.GoIdent, ": return ", strconv.Quote(c.name))
 	}
 	g.P("}")
 	g.P(`return ""`)
@@ -138,17 +133,4 @@ func writeTable(p *protogen.Plugin, commands []command) error {
 	}
 	g.P("}")
 	return nil
-}
-
-// writeRetries writes which commands the JavaScript client may retry.
-func writeRetries(p *protogen.Plugin, commands []command) {
-	names := map[string][]string{}
-	for _, c := range commands {
-		names[c.retry] = append(names[c.retry], jsonName(c.field))
-	}
-	g := p.NewGeneratedFile("muster/clients/js/src/commands.ts", "")
-	g.P("// Code generated by jsongen from muster.proto. DO NOT EDIT.\n")
-	g.P("/** The commands that the server deduplicates by their `client_id`. */")
-	g.P("export type Deduplicated = ", union(names["CLIENT_ID"]), ";")
-	g.P(`export const IDEMPOTENT = ["`, strings.Join(names["IDEMPOTENT"], `", "`), `"] as const;`)
 }

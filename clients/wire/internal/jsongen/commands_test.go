@@ -50,6 +50,8 @@ func TestIncompleteDeclarationsFail(t *testing.T) {
 		"named room":          func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_ROOM },
 		"named pool":          func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_QUEUE },
 		"named client_id":     func(s *wire.CommandSpec) { s.Retry = wire.CommandSpec_CLIENT_ID },
+		"writes: true requires a string field named client_id": func(s *wire.CommandSpec) { s.Writes = proto.Bool(true) },
+		"(http) is missing": func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_USER },
 	} {
 		spec := proto.CloneOf(valid)
 		spoil(spec)

@@ -13,7 +13,7 @@ import (
 var csNames = map[string]string{"Lobby": "LobbyStatus", "Error": "ErrorReply", "Ping": "PingRequest"}
 
 // csRepeat maps the option retry to the enum Repeat.
-var csRepeat = map[string]string{"NO_RETRY": "Never", "IDEMPOTENT": "AsItIs", "CLIENT_ID": "UnderOneId"}
+var csRepeat = map[string]string{"": "Never", "IDEMPOTENT": "AsItIs", "CLIENT_ID": "UnderOneId"}
 
 // writeCSharp writes a class with its codec for each message. That of a command knows its name and its answer.
 func writeCSharp(p *protogen.Plugin, f *protogen.File, commands []command) {
@@ -25,31 +25,14 @@ func writeCSharp(p *protogen.Plugin, f *protogen.File, commands []command) {
 	for _, e := range f.Enums {
 		csEnum(g, e)
 	}
-	answers, retries := answersOf(f), map[*protogen.Message]string{}
+	byMessage := map[*protogen.Message]command{}
 	for _, c := range commands {
-		retries[c.field.Message] = c.retry
+		byMessage[c.field.Message] = c
 	}
 	for _, m := range f.Messages {
-		csClass(g, m, answers[m], retries[m])
+		csClass(g, m, byMessage[m].reply, byMessage[m].Retry)
 	}
 	g.P("}")
-}
-
-// answersOf are the fields of Reply, by the message of the command that they answer.
-func answersOf(f *protogen.File) map[*protogen.Message]*protogen.Field {
-	fields := map[string][]*protogen.Field{}
-	for _, m := range f.Messages {
-		fields[m.GoIdent.GoName] = m.Fields
-	}
-	answers := map[*protogen.Message]*protogen.Field{}
-	for _, command := range fields["Command"] {
-		for _, reply := range fields["Reply"] {
-			if inOneof(command) && jsonName(reply) == jsonName(command) {
-				answers[command.Message] = reply
-			}
-		}
-	}
-	return answers
 }
 
 func csEnum(g *protogen.GeneratedFile, e *protogen.Enum) {
@@ -118,7 +101,7 @@ func csFieldOf(f *protogen.Field) csField {
 	case f.Desc.IsList():
 		c.typ = "List<" + c.typ + ">"
 		c.initial, c.read = " = new "+c.typ+"()", "Codec.List(%s, v => "+fmt.Sprintf(c.read, "v")+")"
-		if option(f, optionAsObject) {
+		if optionsOf(f).AsObject {
 			c.read, c.write = "Codec.Devices(%s)", "Codec.Devices(%s)"
 		}
 	case f.Desc.HasOptionalKeyword():
@@ -131,7 +114,7 @@ func csFieldOf(f *protogen.Field) csField {
 // csSingle is a field as if it were neither repeated nor optional.
 func csSingle(f *protogen.Field) csField {
 	switch kind := f.Desc.Kind(); {
-	case option(f, optionRawJSON):
+	case optionsOf(f).RawJSON:
 		return csField{typ: "JsonValue", initial: " = JsonValue.Null", read: "%s", write: "%s"}
 	case kind == protoreflect.MessageKind:
 		return csField{typ: csName(f.Message), read: "Muster." + csName(f.Message) + ".FromJson(%s)", write: "%s"}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	_ "embed"
 	"strings"
 
@@ -31,19 +32,14 @@ func writeReference(p *protogen.Plugin, f *protogen.File, commands []command) {
 		r.messages[m.GoIdent.GoName] = m
 	}
 	r.line(strings.TrimRight(head, "\n"))
-	r.line("\n## Commands")
-	replies := map[string]*protogen.Message{}
-	for _, m := range r.messages["Reply"].Fields {
-		replies[jsonName(m)] = m.Message
-	}
+	r.commandTable(commands)
 	for _, c := range commands {
-		m := c.field
-		r.line("\n### `", jsonName(m), "`\n")
-		r.shape(m.Message)
+		r.line("\n### `", c.name, "`\n")
+		r.shape(c.field.Message)
 		r.line("\n**Allowed for:** ", c.allowedFor)
-		if reply := replies[jsonName(m)]; reply != nil && len(reply.Fields) > 0 {
+		if len(c.reply.Message.Fields) > 0 {
 			r.line("\n**Reply**\n")
-			r.shape(reply)
+			r.shape(c.reply.Message)
 		} else {
 			r.line("\n**Reply:** an empty object, `{}`.")
 		}
@@ -77,6 +73,21 @@ func writeReference(p *protogen.Plugin, f *protogen.File, commands []command) {
 
 func (r *reference) line(parts ...any) { r.g.P(parts...) }
 
+// commandTable renders the overview of the commands, which head.md introduces.
+func (r *reference) commandTable(commands []command) {
+	r.line("\n| Command | In `caps` | `client_id` | JavaScript method | HTTP API |\n|---|---|---|---|---|")
+	caps := map[string]string{"ALWAYS": "not needed", "WILDCARD": "wildcard", "BACKEND": "backend only"}
+	for _, c := range commands {
+		var routes []string
+		for _, route := range c.routes {
+			routes = append(routes, "`"+route.Route+"`")
+		}
+		r.line("| [`", c.name, "`](#", strings.ReplaceAll(c.name, ".", ""), ") | ", cmp.Or(caps[c.Permission], "by name"),
+			" | ", when(*c.Writes, cmp.Or(when(c.IgnoresClientID, "idempotent"), "deduplicated")),
+			" | ", when(c.hasMethod(), "`"+camel(string(c.field.Desc.Name()))+"`"), " | ", strings.Join(routes, ", "), " |")
+	}
+}
+
 // shape renders a message's comment and its table of fields.
 func (r *reference) shape(m *protogen.Message) {
 	text := describe(m.GoIdent.GoName, m.Comments.Leading)
@@ -106,7 +117,7 @@ func (r *reference) typ(f *protogen.Field) string {
 	switch f.Desc.Kind() {
 	case protoreflect.StringKind:
 		name = "string"
-		if option(f, optionRawJSON) {
+		if optionsOf(f).RawJSON {
 			name = "any JSON"
 		}
 	case protoreflect.BoolKind:
@@ -116,7 +127,7 @@ func (r *reference) typ(f *protogen.Field) string {
 		r.word(f.Enum)
 		name = "[" + e + "](#" + strings.ToLower(e) + "-enum)"
 	case protoreflect.MessageKind:
-		if option(f, optionAsObject) {
+		if optionsOf(f).AsObject {
 			for _, inner := range f.Message.Fields {
 				r.word(inner.Enum)
 			}

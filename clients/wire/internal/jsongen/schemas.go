@@ -24,13 +24,13 @@ type schema struct {
 func writeSchemas(p *protogen.Plugin, f *protogen.File) error {
 	all := map[string]*schema{}
 	for _, m := range f.Messages {
-		name := m.GoIdent.GoName
-		s := &schema{Type: "object", Description: prose(m.Comments.Leading), Properties: map[string]*schema{},
-			Required: strings.Fields(always[name])}
+		s := &schema{Type: "object", Description: prose(m.Comments.Leading), Properties: map[string]*schema{}}
 		for _, f := range m.Fields {
-			s.Properties[jsonName(f)] = schemaOf(name, f)
+			if s.Properties[jsonName(f)] = schemaOf(f); optionsOf(f).Required {
+				s.Required = append(s.Required, jsonName(f))
+			}
 		}
-		all[name] = s
+		all[m.GoIdent.GoName] = s
 	}
 	text, err := json.MarshalIndent(all, "", " ")
 	if err != nil {
@@ -40,12 +40,12 @@ func writeSchemas(p *protogen.Plugin, f *protogen.File) error {
 	return nil
 }
 
-func schemaOf(message string, f *protogen.Field) *schema {
+func schemaOf(f *protogen.Field) *schema {
 	s := &schema{}
 	switch kind := f.Desc.Kind(); {
-	case option(f, optionAsObject):
+	case optionsOf(f).AsObject:
 		return &schema{Type: "object", Description: prose(f.Comments.Leading)}
-	case option(f, optionRawJSON):
+	case optionsOf(f).RawJSON:
 	case kind == protoreflect.EnumKind:
 		s.Type = "string"
 		for _, v := range f.Enum.Values[1:] {
@@ -58,7 +58,7 @@ func schemaOf(message string, f *protogen.Field) *schema {
 	case kind != protoreflect.StringKind:
 		s.Type = "integer"
 	default:
-		s.Type, s.Enum = "string", strings.Fields(words[message+"."+jsonName(f)])
+		s.Type, s.Enum = "string", strings.Fields(optionsOf(f).Values)
 	}
 	if f.Desc.IsList() {
 		s = &schema{Type: "array", Items: s}

@@ -1,0 +1,29 @@
+// The methods that are generated from the schema.
+import { test } from "node:test";
+import assert from "node:assert/strict";
+import { client, pass, turn, up } from "./harness.js";
+
+const busy = { code: 110, name: "BUSY", retryable: true };
+
+for (const [name, method, params, retried, id] of [
+  ["roomMute", "room.mute", { room: "a:b", users: ["bob"] }, true, /^[\da-f-]{36}$/],
+  ["roomMute", "room.mute", { room: "a:b", users: ["bob"], client_id: "mine" }, true, /^mine$/],
+  ["queueLeave", "queue.leave", { pool: "duel" }, true, /^$/],
+  ["queueLeave", "queue.leave", { pool: "duel", client_id: "mine" }, true, /^mine$/],
+  ["notifyWhen", "notify_when", { user: "bob", client_id: "mine" }, false, /^mine$/],
+]) {
+  test(`commands.${name}(${JSON.stringify(params)}) retries as the schema declares`, async () => {
+    const m = client();
+    const socket = await up(m);
+    const outcome = m.commands[name](params).catch((error) => error.name);
+    await turn();
+    socket.say({ id: socket.of(method)[0].id, error: busy });
+    await turn();
+    await pass(1_000);
+    const [first, second] = socket.of(method);
+    assert.match(first[method].client_id ?? "", id);
+    assert.deepEqual(second?.[method], retried ? first[method] : undefined);
+    if (retried) socket.say({ id: second.id, [method]: {} });
+    assert.deepEqual(await outcome, retried ? {} : "BUSY");
+  });
+}
