@@ -49,6 +49,7 @@ func filled(t *testing.T, m proto.Message, ttl time.Duration) map[string]any {
 		switch v, ok := values[name]; {
 		case ok:
 			doc[name] = v
+		case name == "client_id": // it belongs to the request
 		case name == "ttl_ms":
 			doc[name] = ttl.Milliseconds()
 		case f.IsList() || f.IsMap() || f.Kind() == protoreflect.MessageKind || f.Kind() == protoreflect.EnumKind:
@@ -311,11 +312,13 @@ func ofLibrary[T any](t *testing.T, doc map[string]any) (v T) {
 	return v
 }
 
-// fieldsOf are the names in a message.
+// fieldsOf returns the names of a message's fields, except for client_id, which belongs to the request.
 func fieldsOf(m proto.Message) (names []string) {
 	fields := m.ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() {
-		names = append(names, string(fields.Get(i).Name()))
+		if name := string(fields.Get(i).Name()); name != "client_id" {
+			names = append(names, name)
+		}
 	}
 	return names
 }

@@ -22,7 +22,8 @@ func TestCommandsRetryWithOneID(t *testing.T) {
 		if state := <-result; state.GetMembers() != 2 {
 			t.Errorf("got the reply %v", state)
 		}
-		if id := first.GetRoomAdd().GetClientId(); id == "" || id != second.GetRoomAdd().GetClientId() || m.ClientId != "" {
+		id := first.GetRoomAdd().GetClientId()
+		if id == "" || id != second.GetRoomAdd().GetClientId() || m.ClientId != "" {
 			t.Errorf("sent %v and %v, and left the argument as %v", first, second, m)
 		}
 		c.Close()

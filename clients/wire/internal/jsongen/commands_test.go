@@ -44,14 +44,14 @@ func TestIncompleteDeclarationsFail(t *testing.T) {
 		t.Error("a command without the option was accepted")
 	}
 	for want, spoil := range map[string]func(*wire.CommandSpec){
-		"must set permission": func(s *wire.CommandSpec) { s.Permission = 0 },
-		"must set owner":      func(s *wire.CommandSpec) { s.Owner = 0 },
-		"must set writes":     func(s *wire.CommandSpec) { s.Writes = nil },
-		"named room":          func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_ROOM },
-		"named pool":          func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_QUEUE },
-		"named client_id":     func(s *wire.CommandSpec) { s.Retry = wire.CommandSpec_CLIENT_ID },
-		"writes: true requires a string field named client_id": func(s *wire.CommandSpec) { s.Writes = proto.Bool(true) },
-		"(http) is missing": func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_USER },
+		"must set permission":   func(s *wire.CommandSpec) { s.Permission = 0 },
+		"must set owner":        func(s *wire.CommandSpec) { s.Owner = 0 },
+		"must set writes":       func(s *wire.CommandSpec) { s.Writes = nil },
+		"named room":            func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_ROOM },
+		"named pool":            func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_QUEUE },
+		"named client_id":       func(s *wire.CommandSpec) { s.Retry = wire.CommandSpec_CLIENT_ID },
+		"writes: true requires": func(s *wire.CommandSpec) { s.Writes = proto.Bool(true) },
+		"(http) is missing":     func(s *wire.CommandSpec) { s.Owner = wire.CommandSpec_USER },
 	} {
 		spec := proto.CloneOf(valid)
 		spoil(spec)

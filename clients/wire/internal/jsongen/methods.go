@@ -10,7 +10,8 @@ import (
 // hasMethod reports whether the JavaScript and Go clients get a method for the command. The commands that manage the
 // session get none, because the client must track their state, and neither do those whose reply comes in parts.
 func (c command) hasMethod() bool {
-	return (c.Owner != "EDGE" || c.Sessionless) && c.Permission != "BACKEND" && findField(c.reply.Message, "done") == nil
+	inParts := findField(c.reply.Message, "done") != nil
+	return (c.Owner != "EDGE" || c.Sessionless) && c.Permission != "BACKEND" && !inParts
 }
 
 // methodDoc returns the comment of the command's message without the message's name: "returns a room".
