@@ -110,6 +110,19 @@ func (w *world) callAddr(ctx context.Context, addr, method string, req []byte) (
 	return nil, errors.New("refused")
 }
 
+// join returns the final answer to a node that asks to join. Like a real node, it asks again during an election.
+func (w *world) join(addr string, node Node) (err error) {
+	w.t.Helper()
+	eventually(w.t, "a final answer", func() error {
+		_, err = Join(context.Background(), w.callAddr, []string{addr}, node)
+		if errors.Is(err, ErrNameInUse) || errors.Is(err, ErrGone) || errors.Is(err, ErrVersion) {
+			return nil
+		}
+		return err
+	})
+	return err
+}
+
 // start runs a node: born, joining by another's address, or again.
 func (w *world) start(id uint64, fs *memdisk.Disk) *peer {
 	w.t.Helper()
@@ -431,7 +444,7 @@ func TestToFiveAndBack(t *testing.T) {
 			t.Errorf("node %d still holds %v, %v", id, all, err)
 		}
 	}
-	if _, err := Join(context.Background(), w.callAddr, []string{"raft-2"}, w.peer(5).self); !errors.Is(err, ErrGone) {
+	if err := w.join("raft-2", w.peer(5).self); !errors.Is(err, ErrGone) {
 		t.Error("a node that left joins again:", err)
 	}
 	ws.check()
@@ -455,17 +468,17 @@ func TestReplacement(t *testing.T) {
 		t.Error("removal of nobody:", err)
 	}
 	taken := Node{ID: 9, Name: "n3", Raft: "raft-9"}
-	if _, err := Join(ctx, w.callAddr, []string{"raft-1"}, taken); !errors.Is(err, ErrNameInUse) {
+	if err := w.join("raft-1", taken); !errors.Is(err, ErrNameInUse) {
 		t.Error("a name in use:", err)
 	}
 	three.kill()
 	w.skew.Add(int64(downAfter) + int64(time.Second))
 	w.state(3, Down)
-	if _, err := Join(ctx, w.callAddr, []string{"raft-1"}, taken); err != nil {
+	if err := w.join("raft-1", taken); err != nil {
 		t.Error("the name of a node that is down:", err)
 	}
 	w.state(3, Lost)
-	if _, err := Join(ctx, w.callAddr, []string{"raft-1"}, Node{ID: 3, Name: "n3", Raft: "raft-3"}); !errors.Is(err, ErrGone) {
+	if err := w.join("raft-1", Node{ID: 3, Name: "n3", Raft: "raft-3"}); !errors.Is(err, ErrGone) {
 		t.Error("the node that was replaced is back:", err)
 	}
 	w.start(4, nil)
@@ -557,9 +570,7 @@ func TestForgottenNodeEntersAgain(t *testing.T) {
 	one := w.start(1, nil)
 	two := w.start(2, nil)
 	w.state(2, Active)
-	if err := one.agent.director.commit(t.Context(), forget{2}); err != nil {
-		t.Fatal(err)
-	}
+	eventually(t, "node 2 is forgotten", func() error { return one.agent.director.commit(t.Context(), forget{2}) })
 	kick(two.agent.differs) // else it asks within a minute
 	w.state(2, Active)
 }
