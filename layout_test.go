@@ -102,6 +102,21 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},
 	"edge/request/runner": {module: []string{"actors/link", "clients/wire", "edge/hooks", "edge/request"}},
+	"edge/conn": {
+		module:     []string{"actors/link", "clients/wire", "edge/netpoll", "node/nonblock"},
+		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
+	},
+	"edge/hub": {
+		module:     []string{"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/hub"},
+		thirdParty: []string{"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream"},
+	},
+	"edge/watch": edgeFeature(),
+	"edge/rooms": edgeFeature("edge/watch"),
+	"edge/chat":  edgeFeature("edge/watch", "edge/rooms"),
+	"edge/lobby": edgeFeature(),
+	"edge/session": edgeFeature(
+		"edge/watch", "edge/rooms", "edge/chat", "edge/lobby", "edge/auth", "edge/pass", "actors/tracing",
+	),
 	"edge": {
 		module: []string{
 			"node/config", "node/nonblock", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire",
@@ -109,8 +124,7 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{
 			"github.com/coder/websocket", "github.com/golang-jwt/jwt", "github.com/MicahParks/",
-			"github.com/prometheus/client_golang", "github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",
-			"github.com/go-faster/jx",
+			"github.com/prometheus/client_golang", "github.com/go-faster/jx",
 			"github.com/danielgtaylor/huma", "google.golang.org/protobuf", "golang.org/x/sys", "golang.org/x/time/rate",
 			"golang.org/x/net/idna", "golang.org/x/sync", "github.com/google/uuid", "github.com/oklog/ulid",
 		},
@@ -165,6 +179,44 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{""},
 	},
+}
+
+// edgeFeature returns the rule for a feature of the edge node that builds on the given packages.
+func edgeFeature(uses ...string) rule {
+	return rule{
+		module: append(uses,
+			"actors/link", "actors/presence", "clients/wire", "edge/conn", "edge/hub", "edge/publish", "edge/request"),
+		thirdParty: []string{"google.golang.org/protobuf"},
+	}
+}
+
+// generic lists the packages that know no feature, each with all that it may depend on, directly or indirectly.
+var generic = map[string][]string{
+	"edge/hub": {"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/nonblock"},
+}
+
+// TestGenericPackages keeps features out of the generic packages, also by way of a package that they import.
+func TestGenericPackages(t *testing.T) {
+	uses := map[string][]string{}
+	sourceFiles(t, func(file string) {
+		for _, imp := range imports(t, file) {
+			if dep, ok := strings.CutPrefix(imp, "muster/"); ok && !slices.Contains(uses[path.Dir(file)], dep) {
+				uses[path.Dir(file)] = append(uses[path.Dir(file)], dep)
+			}
+		}
+	})
+	for pkg, permitted := range generic {
+		if len(uses[pkg]) == 0 {
+			t.Errorf("found no imports of %s", pkg)
+		}
+		for _, via := range append(permitted, pkg) {
+			for _, dep := range uses[via] {
+				if !slices.Contains(permitted, dep) {
+					t.Errorf("%s must know no feature, but depends on %s, which %s imports", pkg, dep, via)
+				}
+			}
+		}
+	}
 }
 
 // Files and functions that may pass the bound, each with its reason.

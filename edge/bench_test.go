@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
 	"io"
@@ -15,7 +16,6 @@ import (
 
 	"github.com/coder/websocket"
 
-	"muster/actors/presence"
 	"muster/clients/wire"
 )
 
@@ -25,47 +25,6 @@ func heap() uint64 {
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return m.HeapAlloc + m.StackInuse
-}
-
-// P11, the edge's part: at most 40 B for a watch, all in: rows, the sockets' lists, and the entries of
-// the watched users, each of whom 20 watch.
-func TestBytesPerWatch(t *testing.T) {
-	const sockets, each = 4000, 20
-	e := &Edge{hubs: make([]*hub, 1)}
-	h := &hub{edge: e, pend: map[uint32]*pending{}}
-	for i := range h.shards {
-		h.shards[i] = newShard()
-	}
-	list := make([]*socket, sockets)
-	names := make([]presence.Key, sockets)
-	for i := range list {
-		e.sockets.reserve(sockets)
-		s := &socket{edge: e, user: &local{}}
-		e.sockets.number(s)
-		e.sockets.publish(s)
-		list[i], names[i] = s, presence.Key{App: "default", User: fmt.Sprint("user", i)}
-	}
-	before := heap()
-	for i, s := range list {
-		for j := range each {
-			k := names[(i*7+j*101)%sockets]
-			h.addRow(s, h.enter(userShard(k), k), false)
-		}
-	}
-	per := float64(heap()-before) / (sockets * each)
-	t.Logf("%.1f B per watch", per)
-	if per > 40 {
-		t.Errorf("%.1f B per watch, want at most 40", per)
-	}
-	for _, s := range list {
-		for len(s.watches) > 0 {
-			h.dropRow(s, s.watches[0], false)
-		}
-	}
-	if n := e.count.watches.Load(); n != 0 {
-		t.Fatalf("%d rows left", n)
-	}
-	runtime.KeepAlive(h)
 }
 
 // BytesPerIdleSocket measures heap and stacks of authenticated sockets that do nothing, the
@@ -172,4 +131,53 @@ func TestTLS(t *testing.T) {
 	}
 	ws.Close(websocket.StatusNormalClosure, "")
 	Eventually(t, "closed", func() bool { return r.edge.Stats().Conns == 0 })
+}
+
+// P12: a reader that has stalled costs references, whatever the number of changes, and sees the latest of each
+// user when it goes on.
+func TestStalledReader(t *testing.T) {
+	r := newRig(t, func(c *Config) { c.SendBuffer = 4 << 10 })
+	r.narrow = true
+	var users []string
+	for i := range 200 {
+		users = append(users, fmt.Sprint("u", i))
+	}
+	p := r.peer("w", users...)
+	version := uint64(0)
+	for range 50 {
+		for i, u := range users {
+			version++
+			r.core.show(u, version, 127, uint32(1+(int(version)+i)%3))
+		}
+		Eventually(t, "settled", func() bool { return len(r.core.work) == 0 })
+	}
+	s := r.socket()
+	Eventually(t, "stalled", func() bool { return s.Backlog() > 0 })
+	if held := s.Backlog(); held > 8<<10 {
+		t.Fatalf("%d bytes queued", held)
+	}
+	deadline, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	defer cancel()
+	newest := map[string]uint64{}
+	for current := 0; current < len(users); {
+		_, b, err := p.ws.Read(deadline)
+		if err != nil {
+			t.Fatalf("%v when %d of %d users were up to date", err, current, len(users))
+		}
+		m := new(wire.Reply)
+		if err := wire.Decode(b, m); err != nil {
+			t.Fatal(err)
+		}
+		for _, q := range m.GetPush().GetPresence() {
+			if q.Ver[1] <= newest[q.User] {
+				t.Fatalf("%s: version %d after %d", q.User, q.Ver[1], newest[q.User])
+			}
+			if newest[q.User] = q.Ver[1]; q.Ver[1] > version-uint64(len(users)) {
+				current++
+			}
+		}
+	}
+	if r.edge.Stats().Merged < 1000 {
+		t.Fatalf("only %d changes merged", r.edge.Stats().Merged)
+	}
 }

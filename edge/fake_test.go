@@ -3,6 +3,7 @@ package edge
 import (
 	"context"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/edge/conn"
 )
 
 type anyToken struct{}
@@ -57,7 +59,7 @@ func (c *fakeCore) EdgeUp(_ string, _, _ uint64, down link.Downlink) {
 
 func (c *fakeCore) beat() *link.Beat {
 	b := &link.Beat{}
-	for i := range uint32(shards) {
+	for i := range uint32(link.Shards) {
 		b.Shards, b.Terms = append(b.Shards, i), append(b.Terms, c.term)
 	}
 	return b
@@ -77,7 +79,7 @@ func (c *fakeCore) EdgeDown(string, uint64, uint64, bool) {}
 func (c *fakeCore) say(shard uint32, d *link.Down)        { c.work <- func() { c.send(shard, d) } }
 
 func (c *fakeCore) show(user string, version uint64, mask, state uint32) {
-	c.say(userShard(presence.Key{App: "default", User: user}), &link.Down{Body: &link.Down_Change{Change: &link.Change{
+	c.say(userShard(user), &link.Down{Body: &link.Down_Change{Change: &link.Change{
 		App: "default", User: user, Version: version,
 		Views: []*link.View{{Mask: mask, State: state, Since: time.Now().UnixMilli()}},
 	}}})
@@ -231,4 +233,23 @@ func Eventually(t testing.TB, what string, ok func() bool) {
 		}
 		<-tick.C
 	}
+}
+
+func clientOver(dial func() (net.Conn, error)) *http.Client {
+	return &http.Client{Transport: &http.Transport{
+		DisableKeepAlives: true,
+		DialContext:       func(context.Context, string, string) (net.Conn, error) { return dial() },
+	}}
+}
+
+// opText is the first byte of a whole text frame.
+const opText = 0x81
+
+func userShard(user string) uint32 { return link.ShardOf("default", link.KindUser, user) }
+func roomShard(room string) uint32 { return link.ShardOf("default", link.KindRoom, room) }
+
+// socket returns the rig's only socket.
+func (r *rig) socket() (s *conn.Socket) {
+	r.edge.conns.Sockets.Each(func(only *conn.Socket) { s = only })
+	return s
 }

@@ -10,7 +10,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"muster/actors/link"
-	"muster/actors/presence"
+	"muster/edge/conn"
+	"muster/edge/session"
 )
 
 // The ghost audit compares what a shard shows with the sockets of all edges. It changes nothing.
@@ -60,7 +61,7 @@ func (e *Edge) Audit(ctx context.Context, wanted func(shard uint32) bool) GhostA
 	var mu sync.Mutex
 	var audits errgroup.Group
 	audits.SetLimit(auditAtOnce)
-	for shard := range uint32(shards) {
+	for shard := range uint32(link.Shards) {
 		if !wanted(shard) {
 			continue
 		}
@@ -100,7 +101,7 @@ func (e *Edge) auditShard(ctx context.Context, shard uint32) (found []Finding, c
 	if size == nil {
 		return nil, 0, false
 	}
-	parts := uint32(min(size.Counts["entries"]/auditPart+1, shards))
+	parts := uint32(min(size.Counts["entries"]/auditPart+1, link.Shards))
 	suspects, doubted := map[Finding]bool{}, []*link.Census{}
 	for part := range parts {
 		c := &link.Census{Part: part, Parts: parts}
@@ -148,7 +149,7 @@ func (e *Edge) compare(ctx context.Context, shard uint32, c *link.Census) (diffe
 	}
 	var sockets []*link.Counted
 	for _, name := range core.Edges {
-		a := e.askShard(ctx, shard, relaying(&link.Relay{Edge: name, What: &link.Relay_Census{Census: c}}).GetAsk())
+		a := e.askShard(ctx, shard, relayMessage(&link.Relay{Edge: name, What: &link.Relay_Census{Census: c}}).GetAsk())
 		if a == nil {
 			return nil, 0, false
 		}
@@ -166,10 +167,10 @@ type tally struct {
 }
 
 func differences(shard uint32, core, sockets []*link.Counted) (differ []Finding, checked int) {
-	users := make(map[presence.Key][2]tally, len(core))
+	users := make(map[conn.UserKey][2]tally, len(core))
 	for side, rows := range [2][]*link.Counted{core, sockets} {
 		for _, r := range rows {
-			k := presence.Key{App: r.App, User: r.User}
+			k := conn.UserKey{App: r.App, ID: r.User}
 			both := users[k]
 			t := both[side]
 			both[side] = tally{t.live + r.Live, t.shown || r.Shown, r.InGrace, t.unsure || r.Unsure, t.stamp + r.Stamp}
@@ -178,7 +179,7 @@ func differences(shard uint32, core, sockets []*link.Counted) (differ []Finding,
 	}
 	for k, both := range users {
 		core, edges := both[0], both[1]
-		f := Finding{"", k.App, k.User, shard, core.shown, core.live, edges.live, [2]uint64{core.stamp, edges.stamp}}
+		f := Finding{"", k.App, k.ID, shard, core.shown, core.live, edges.live, [2]uint64{core.stamp, edges.stamp}}
 		switch {
 		case core.unsure || edges.unsure:
 			continue
@@ -194,19 +195,19 @@ func differences(shard uint32, core, sockets []*link.Counted) (differ []Finding,
 	return differ, checked
 }
 
-// census is this edge's side, in the turn of the shard.
+// census counts this edge node's sockets for a part of a shard's users. It runs in a turn of the shard's hub.
 func (e *Edge) census(shard uint32, c *link.Census) *link.Answer {
 	a := new(link.Answer)
-	for _, u := range e.users.all(shard) {
-		if !c.Has(u.key.App, u.key.User) {
+	for _, u := range e.conns.Users.InShard(shard) {
+		if !c.Has(u.Key.App, u.Key.ID) {
 			continue
 		}
-		row := &link.Counted{App: u.key.App, User: u.key.User}
-		for _, s := range u.conns() {
+		row := &link.Counted{App: u.Key.App, User: u.Key.ID}
+		for _, s := range u.Sockets() {
 			switch {
-			case s.has(isSessionless):
-			case attached(s) && s.phase() < closing:
-				row.Live, row.Shown, row.Stamp = row.Live+1, !u.invisible, row.Stamp+s.conn
+			case s.Is(conn.Sessionless):
+			case s.Is(conn.Attached) && !s.Closing():
+				row.Live, row.Shown, row.Stamp = row.Live+1, !session.Invisible(u), row.Stamp+s.ID
 			default:
 				row.Unsure = true
 			}

@@ -9,15 +9,14 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/actors/link"
-	"muster/actors/presence"
 	"muster/clients/wire"
 )
 
 // A client hangs up while its connect or refresh waits for a core. When the link is back, nobody is attached for it: that would replace
 // the session which it has elsewhere by now, or leave one that nobody ends.
 func TestHangUpWhileAttaching(t *testing.T) {
-	shard := userShard(presence.Key{App: "default", User: "ann"})
-	if shard == shards-1 {
+	shard := userShard("ann")
+	if shard == link.Shards-1 {
 		t.Fatal("another user is needed: all of its shard's messages must come before those of the last shard")
 	}
 	connect := &wire.Command{Id: 1, Method: &wire.Command_Connect{Connect: &wire.Connect{Token: "ann", DeviceId: "d", Attempt: 1}}}
@@ -34,7 +33,7 @@ func TestHangUpWhileAttaching(t *testing.T) {
 			attached, announced := 0, 0
 			r.core.mu.Lock()
 			r.core.answer = func(m *link.Up) (*link.Down, bool) {
-				if m.Shard == shards-1 && m.GetAnnounce().GetDone() && m.Epoch > 1 {
+				if m.Shard == link.Shards-1 && m.GetAnnounce().GetDone() && m.Epoch > 1 {
 					announced++
 				}
 				if m.GetAttach().GetCall() == 0 {

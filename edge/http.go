@@ -2,33 +2,60 @@ package edge
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
-	"time"
 
-	"muster/actors/presence"
+	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/edge/conn"
+	"muster/edge/request"
 )
 
-// HandleHTTP adds what clients call that have no WebSocket. docs/reference/sse.md is the reference.
-func (e *Edge) HandleHTTP(mux *http.ServeMux) {
-	mux.Handle("GET "+wire.StreamPath, e.forPages(e.openStream))
-	mux.Handle("POST "+wire.StreamPath, e.forPages(e.withToken(e.post)))
-	mux.Handle("POST "+wire.CommandPath, e.forPages(e.withToken(e.commandAlone)))
-	mux.Handle("OPTIONS "+wire.StreamPath, e.forPages(preflight))
-	mux.Handle("OPTIONS "+wire.CommandPath, e.forPages(preflight))
+// Handler accepts WebSockets at wire.Path. It answers 503 with Retry-After if the node is full, draining or accepting
+// too many connections, 403 for a foreign origin and 400 for an unknown subprotocol. The body is a wire.Error.
+func (e *Edge) Handler() http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { e.Accept(w, r, nil) })
 }
 
-// handler answers a request, or says why not.
+// Accept is Handler for a WebSocket that speaks a dialect, or Muster's own protocol if speaker is nil.
+func (e *Edge) Accept(w http.ResponseWriter, r *http.Request, speaker conn.Speaker) {
+	if e.checkOrigin(w, r) {
+		e.conns.Accept(w, r, speaker)
+	}
+}
+
+// checkOrigin reports whether a request's origin is allowed, and rejects the request if not.
+func (e *Edge) checkOrigin(w http.ResponseWriter, r *http.Request) bool {
+	if e.originAllowed(r) {
+		return true
+	}
+	e.logForeign(r)
+	e.conns.RejectHandshake(w, http.StatusForbidden, wire.CodePermissionDenied.Error(fmt.Sprintf(
+		"the page's origin %s does not match the request's host %s and is not listed in --origin",
+		r.Header.Get("Origin"), r.Host), 0))
+	return false
+}
+
+// HandleHTTP adds the endpoints for clients without a WebSocket. docs/reference/sse.md describes them.
+func (e *Edge) HandleHTTP(mux *http.ServeMux) {
+	mux.Handle("GET "+wire.StreamPath, e.withCORS(e.conns.OpenStream))
+	mux.Handle("POST "+wire.StreamPath, e.withCORS(e.withToken(e.postFrame)))
+	mux.Handle("POST "+wire.CommandPath, e.withCORS(e.withToken(e.postCommand)))
+	mux.Handle("OPTIONS "+wire.StreamPath, e.withCORS(answerPreflight))
+	mux.Handle("OPTIONS "+wire.CommandPath, e.withCORS(answerPreflight))
+}
+
+// handler either answers a request or returns an error.
 type handler func(http.ResponseWriter, *http.Request) *wire.Error
 
-// forPages lets in the pages that may open sockets. No cookie counts, so none is asked for.
-func (e *Edge) forPages(serve handler) http.Handler {
+// withCORS admits the web pages that may open sockets. Cookies are never used, so credentials are not allowed.
+func (e *Edge) withCORS(serve handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Vary", "Origin")
-		if e.turnsAway(w, r) {
+		if !e.checkOrigin(w, r) {
 			return
 		}
 		if origin := r.Header.Get("Origin"); origin != "" {
@@ -39,37 +66,35 @@ func (e *Edge) forPages(serve handler) http.Handler {
 			if info.HTTP == http.StatusUnauthorized {
 				w.Header().Set("WWW-Authenticate", "Bearer")
 			}
-			writeError(w, info.HTTP, bad)
+			conn.WriteError(w, info.HTTP, bad)
 		}
 	})
 }
 
-func preflight(w http.ResponseWriter, _ *http.Request) *wire.Error {
+func answerPreflight(w http.ResponseWriter, _ *http.Request) *wire.Error {
 	h := w.Header()
 	h.Set("Access-Control-Allow-Methods", "GET, POST")
-	h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, "+streamHeader+", "+frameHeader)
+	h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, "+conn.StreamHeader+", "+conn.FrameHeader)
 	h.Set("Access-Control-Max-Age", "7200")
 	w.WriteHeader(http.StatusNoContent)
 	return nil
 }
 
-// posted is a request whose token is good.
-type posted struct {
+// post is a request with a valid token.
+type post struct {
 	*http.Request
 	claims auth.Claims
 	body   []byte
 }
 
-func (p *posted) key() presence.Key { return presence.Key{App: p.claims.App, User: p.claims.User} }
-
-// withToken reads the body only of those who have a token.
-func (e *Edge) withToken(serve func(http.ResponseWriter, *posted) *wire.Error) handler {
+// withToken verifies a request's token before it reads the body.
+func (e *Edge) withToken(serve func(http.ResponseWriter, *post) *wire.Error) handler {
 	return func(w http.ResponseWriter, r *http.Request) *wire.Error {
 		scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 		if !strings.EqualFold(scheme, "Bearer") {
 			return wire.CodeUnauthorized.Error("missing user token: send Authorization: Bearer TOKEN", 0)
 		}
-		claims, bad, _ := e.authenticate(token, r.RemoteAddr)
+		claims, bad := e.sessions.Authenticate(token, r.RemoteAddr)
 		if bad != nil {
 			return bad
 		}
@@ -79,11 +104,42 @@ func (e *Edge) withToken(serve func(http.ResponseWriter, *posted) *wire.Error) h
 		} else if err != nil {
 			return wire.CodeBadRequest.Error("the body could not be read", 0)
 		}
-		return serve(w, &posted{r, claims, body})
+		return serve(w, &post{r, claims, body})
 	}
 }
 
-// remember keeps a user until its bucket is full again, or each request would find a full one.
-func (e *Edge) remember(key presence.Key) *local {
-	return e.users.keep(key, time.Duration(e.cfg.Burst*float64(time.Second))+time.Second)
+// postFrame passes a frame to its stream, on whichever node that is. The replies to its commands arrive as events.
+func (e *Edge) postFrame(w http.ResponseWriter, p *post) *wire.Error {
+	user := conn.UserKey{App: p.claims.App, ID: p.claims.User}
+	m, node, bad := conn.ParsePost(p.Header, user, p.body)
+	if bad != nil {
+		return bad
+	}
+	var d *link.Down
+	if node == e.cfg.Node {
+		d = &link.Down{Body: &link.Down_Answer{Answer: e.conns.ReceivePost(m)}}
+	} else if bad = e.conns.ChargeRequest(user); bad != nil { // relaying is work for a core node, stream or no stream
+		return bad
+	} else {
+		d = e.askEdge(p.Context(), user.Shard(), &link.Relay{Edge: node, What: &link.Relay_Post{Post: m}})
+	}
+	if bad = request.SocketRefusal(d); bad == nil {
+		w.WriteHeader(http.StatusNoContent)
+	}
+	return bad
+}
+
+// postCommand runs one command without a session, and answers with its reply.
+func (e *Edge) postCommand(w http.ResponseWriter, p *post) *wire.Error {
+	c := new(wire.Command)
+	if err := wire.Decode(p.body, c); err != nil {
+		return wire.CodeBadRequest.Error("the body must be one command in JSON: "+err.Error(), 0)
+	}
+	r, bad := e.sessions.RunSessionless(p.RemoteAddr, &p.claims, p.URL.Query().Get("device_id"), c)
+	if bad == nil {
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Cache-Control", "no-store")
+		w.Write(append(r.AppendJSON(nil), '\n'))
+	}
+	return bad
 }

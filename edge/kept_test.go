@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,7 +17,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
-	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/auth"
 )
@@ -42,9 +42,18 @@ type kept struct {
 	ws   *websocket.Conn
 	conn uint64 // as the core knows it
 
+	saturated atomic.Bool // the hubs find that the process has no time left
+
 	mu  sync.Mutex
 	in  []*wire.Reply
 	big int // the longest frame
+}
+
+func (k *kept) processors() int {
+	if k.saturated.Load() {
+		return -1 // any use of the processor is too much
+	}
+	return 1 << 20
 }
 
 // inKept runs a story. attach, if any, is what the core says of the outbox when the client attaches.
@@ -63,7 +72,8 @@ func inKept(t *testing.T, token string, con *wire.Connect, attach *link.OutboxBa
 			}}}, true
 		}
 		var err error
-		if k.edge, err = New(Config{Node: "n", Auth: capToken{}, Hubs: 4, NoPoller: true}); err != nil {
+		cfg := Config{Node: "n", Auth: capToken{}, Hubs: 4, NoPoller: true, Processors: k.processors}
+		if k.edge, err = New(cfg); err != nil {
 			t.Fatal(err)
 		}
 		k.pipe = link.NewPipe("n", 1, k.edge.Core(), k.core)
@@ -225,7 +235,7 @@ func (k *kept) act(f func(a *link.Act) *link.Acted) {
 
 func (k *kept) outbox(b *link.OutboxBatch) {
 	b.App, b.User, b.Conn = "default", "u", k.conn
-	k.core.say(userShard(presence.Key{App: "default", User: "u"}), &link.Down{Body: &link.Down_Outbox{Outbox: b}})
+	k.core.say(userShard("u"), &link.Down{Body: &link.Down_Outbox{Outbox: b}})
 }
 
 func entries(from, to uint64, size int) (list []*link.OutboxEntry) {
@@ -438,7 +448,7 @@ func TestContactsPage(t *testing.T) {
 			t.Fatalf("%d rows, more %v, frame of %d", n, r.GetMore(), k.big)
 		}
 		equal(t, "all", k.told(), `ask {"contacts":{"user":"u","after":"a","limit":500}}`)
-		k.core.say(userShard(presence.Key{App: "default", User: "u"}), &link.Down{Body: &link.Down_Contacts{Contacts: &link.ContactsChanged{
+		k.core.say(userShard("u"), &link.Down{Body: &link.Down_Contacts{Contacts: &link.ContactsChanged{
 			App: "default", User: "u", Rows: []*link.ContactRow{
 				{User: "bob", From: true}, {User: "carol"},
 			},

@@ -17,6 +17,7 @@ import (
 	"muster/actors/occupancy"
 	"muster/clients/wire"
 	"muster/edge"
+	"muster/edge/hub"
 )
 
 // A link that is cut and dialled again is repaired by announcements: nobody flaps, nothing is lost.
@@ -405,7 +406,7 @@ func TestCallWithoutLink(t *testing.T) {
 		ask := func() (*link.Down, error) {
 			return w.edge.Call(context.Background(), &link.Up{Shard: 3, Body: &link.Up_Ask{Ask: &link.Ask{App: app, What: &link.Ask_Counts{Counts: true}}}})
 		}
-		if _, err := ask(); !errors.Is(err, edge.ErrTimeout) && !errors.Is(err, edge.ErrUnreachable) {
+		if _, err := ask(); !errors.Is(err, hub.ErrTimeout) && !errors.Is(err, hub.ErrUnreachable) {
 			t.Fatalf("%v", err)
 		}
 		w.pipe.Dial()
@@ -425,7 +426,7 @@ func TestCallBeforeTheFirstLink(t *testing.T) {
 		defer e.Close()
 		begin := time.Now()
 		_, err = e.Call(t.Context(), &link.Up{Shard: 3, Body: &link.Up_Ask{Ask: &link.Ask{App: app, What: &link.Ask_Counts{Counts: true}}}})
-		if took := time.Since(begin); !errors.Is(err, edge.ErrUnreachable) || took > 0 {
+		if took := time.Since(begin); !errors.Is(err, hub.ErrUnreachable) || took > 0 {
 			t.Errorf("%v after %v", err, took)
 		}
 	})

@@ -37,7 +37,7 @@ func TestMessagesOfANewerCore(t *testing.T) {
 		if err := proto.Unmarshal(b, got); err != nil {
 			t.Fatal(err)
 		}
-		r.core.say(userShard(presence.Key{App: "default", User: "a"}), got)
+		r.core.say(userShard("a"), got)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()

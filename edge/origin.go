@@ -201,7 +201,7 @@ type foreign struct {
 func (e *Edge) logForeign(r *http.Request) {
 	origin := r.Header.Get("Origin")
 	origin = origin[:min(len(origin), originShown)]
-	if now := e.clock(); e.foreign.isNew(origin, now) {
+	if now := e.conns.Now(); e.foreign.isNew(origin, now) {
 		e.cfg.Log.Warn("rejected a page because of its origin; to allow it, add it to --origin",
 			"origin", origin, "host", r.Host[:min(len(r.Host), originShown)], "client", r.RemoteAddr)
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/actors/link"
-	"muster/actors/presence"
 	"muster/clients/wire"
 )
 
@@ -186,7 +185,7 @@ func TestBadPosition(t *testing.T) {
 func TestBatchForNobody(t *testing.T) {
 	inKept(t, "u", from(word1, 0), &link.OutboxBatch{Epoch: epoch1}, func(k *kept) {
 		k.got()
-		shard := userShard(presence.Key{App: "default", User: "u"})
+		shard := userShard("u")
 		for _, b := range []*link.OutboxBatch{
 			{App: "default", User: "u", Conn: k.conn + 1<<22, Epoch: epoch1, Entries: entries(1, 1, 1)},
 			{App: "default", User: "v", Conn: k.conn, Epoch: epoch1, Entries: entries(1, 1, 1)},
@@ -204,11 +203,10 @@ func TestSlowReader(t *testing.T) {
 	r := newRig(t, func(c *Config) { c.SendBuffer = 4 << 10 })
 	r.narrow = true
 	p := r.peerAs(from("", 0), "u")
-	var s *socket
-	r.edge.sockets.each(func(o *socket) { s = o })
+	s := r.socket()
 	give := func(b *link.OutboxBatch) {
-		b.App, b.User, b.Conn = "default", "u", s.conn
-		r.core.say(userShard(presence.Key{App: "default", User: "u"}), &link.Down{Body: &link.Down_Outbox{Outbox: b}})
+		b.App, b.User, b.Conn = "default", "u", s.ID
+		r.core.say(userShard("u"), &link.Down{Body: &link.Down_Outbox{Outbox: b}})
 	}
 	const n = 60
 	give(&link.OutboxBatch{Epoch: epoch1, Head: n, Entries: entries(1, n, wire.MaxBody-2)})
@@ -230,7 +228,7 @@ func TestSlowReader(t *testing.T) {
 			want++
 		}
 	}
-	Eventually(t, "written", s.out.idle)
+	Eventually(t, "written", func() bool { return s.Backlog() == 0 })
 	// All was read and nothing acked: now it does come again.
 	give(&link.OutboxBatch{Epoch: epoch1, Head: n, Entries: entries(1, 1, 1)})
 	if _, b, err := p.ws.Read(t.Context()); err != nil || !strings.Contains(string(b), `"offset":1,`) {

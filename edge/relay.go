@@ -4,24 +4,28 @@ import (
 	"context"
 
 	"muster/actors/link"
+	"muster/edge/hub"
 )
 
-// Edges have no links with each other. What one asks of another, a core passes on.
+// Edge nodes have no links to each other, so a core node relays their requests.
 
-// relayTries is by how many shards a question goes at most. Any will do, so the loss of a core holds nothing up.
+// relayTries is through how many shards a request is tried. Any shard will do, so losing a core node delays nothing.
 const relayTries = 16
 
-// askEdge puts a question that may be put twice, first by the shard given; nil: no answer came in time.
+// askEdge sends an idempotent request to another edge node, through the given shard first. It returns nil if no answer
+// comes in time.
 func (e *Edge) askEdge(ctx context.Context, first uint32, m *link.Relay) *link.Down {
 	ctx, cancel := context.WithTimeout(ctx, 2*e.cfg.AttachTimeout)
 	defer cancel()
 	answers := make(chan *link.Down, 1)
 	for try := range uint32(relayTries) {
-		e.InTurn((first+try)%shards, func(t Turn) { t.Ask(relaying(m), func(d *link.Down) { answers <- d }) })
+		shard := (first + try) % link.Shards
+		h := e.Hubs().Of(shard)
+		h.Send(func() { h.CallNow(shard, relayMessage(m), nil, func(d *link.Down) { answers <- d }) })
 		select {
 		case d := <-answers:
-			// BAD_REQUEST: a core of the minor version before does not know the question
-			if d != nil && !moved(d) && d.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
+			// BAD_REQUEST comes from a core node of the previous minor version, which cannot relay.
+			if d != nil && !hub.Moved(d) && d.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
 				return d
 			}
 		case <-ctx.Done():
@@ -31,21 +35,29 @@ func (e *Edge) askEdge(ctx context.Context, first uint32, m *link.Relay) *link.D
 	return nil
 }
 
-func relaying(m *link.Relay) *link.Up {
+func relayMessage(m *link.Relay) *link.Up {
 	return &link.Up{Body: &link.Up_Ask{Ask: &link.Ask{What: &link.Ask_Relay{Relay: m}}}}
 }
 
-// answerEdge answers another edge by the shard by which it has asked. It may wait.
+func (e *Edge) receiveRelay(d *link.Down) bool {
+	if m := d.GetRelay(); m != nil {
+		go e.answerEdge(d.Shard, m)
+	}
+	return d.GetRelay() != nil
+}
+
+// answerEdge answers another edge node through the shard that its request came by. It may block.
 func (e *Edge) answerEdge(shard uint32, m *link.Relay) {
 	answer := &link.Answer{Code: link.Code_BAD_REQUEST}
 	if post := m.GetPost(); post != nil {
-		answer = e.takePost(post)
+		answer = e.conns.ReceivePost(post)
 	}
-	e.InTurn(shard, func(t Turn) {
+	h := e.Hubs().Of(shard)
+	h.Send(func() {
 		if c := m.GetCensus(); c != nil {
 			answer = e.census(shard, c)
 		}
 		answer.Call = m.Call
-		t.Tell(relaying(&link.Relay{Edge: m.Edge, What: &link.Relay_Answer{Answer: answer}}))
+		h.Notify(shard, relayMessage(&link.Relay{Edge: m.Edge, What: &link.Relay_Answer{Answer: answer}}))
 	})
 }

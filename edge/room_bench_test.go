@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"muster/actors/link"
-	"muster/actors/presence"
 )
 
 // Room is one change of an occupant to 50 subscribers over loopback sockets; blocked: one of them has a block with
@@ -42,7 +41,7 @@ func benchRoom(b *testing.B, blocked bool) {
 		p.Write(append([]byte{opText, 0x80 | byte(len(payload)), 0, 0, 0, 0}, payload...))
 		go io.Copy(io.Discard, p.Conn)
 	}
-	n := roomShard(presence.Key{App: "default", User: "r"})
+	n := roomShard("r")
 	change := func(v uint64, user string, sight uint64) {
 		r.core.say(n,
 			&link.Down{Body: &link.Down_RoomChange{RoomChange: &link.RoomChange{App: "default", Room: "r",

@@ -2,7 +2,6 @@ package edge
 
 import (
 	"fmt"
-	"math"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -34,7 +33,7 @@ func (k *kept) roomCore(answer func(c *link.RoomCommand) *link.RoomReply) {
 
 func (k *kept) roomChange(c *link.RoomChange) {
 	c.App = "default"
-	k.core.say(roomShard(presence.Key{App: c.App, User: c.Room}), &link.Down{Body: &link.Down_RoomChange{RoomChange: c}})
+	k.core.say(roomShard(c.Room), &link.Down{Body: &link.Down_RoomChange{RoomChange: c}})
 }
 
 func (k *kept) enter(room string) {
@@ -184,7 +183,7 @@ func TestLeaveRoomEnteredBefore(t *testing.T) {
 func (k *kept) said(room, user string, m *wire.RoomMessage) {
 	push := &wire.Push{Messages: []*wire.RoomMessage{m}}
 	said := &link.RoomSaid{App: "default", Room: room, User: user, Push: push}
-	k.core.say(roomShard(presence.Key{App: said.App, User: room}), &link.Down{Body: &link.Down_Said{Said: said}})
+	k.core.say(roomShard(room), &link.Down{Body: &link.Down_Said{Said: said}})
 }
 
 // Who is in a room is told what only its user may see there, as whoever was blocked sees what it writes; others are not.
@@ -216,7 +215,7 @@ func TestRemovedMemberLeaves(t *testing.T) {
 		k.said("team:a", "", &wire.RoomMessage{Room: "team:a", Offset: 4, From: "ann", At: 5, Members: []*wire.MemberChange{{User: "u"}}})
 		equal(t, "push", k.got(), `{"push":{"messages":[{"room":"team:a","offset":4,"from":"ann","at":5,"members":[{"user":"u"}]}]}}`)
 		out := &link.Admission{App: "default", Room: "team:a", Expelled: []string{"u"}}
-		k.core.say(roomShard(presence.Key{App: out.App, User: out.Room}), &link.Down{Body: &link.Down_Admission{Admission: out}})
+		k.core.say(roomShard(out.Room), &link.Down{Body: &link.Down_Admission{Admission: out}})
 		equal(t, "push", k.got(), `{"push":{"expelled":["team:a"]}}`)
 		k.said("team:a", "", &wire.RoomMessage{Room: "team:a", Offset: 5, From: "ann", At: 6, Body: "1"})
 		if got := k.got(); got != "" || left != 1 {
@@ -251,19 +250,21 @@ func TestSaidTogether(t *testing.T) {
 		line := func(offset int) string {
 			return fmt.Sprintf(`{"room":"team:a","offset":%d,"from":"ann","at":5,"body":1}`, offset)
 		}
-		writes := func(share float64) {
-			for _, h := range k.edge.hubs {
-				h.load = load{share: share, slot: math.MaxInt64 / 2} // which is not measured again
-			}
+		saturate := func(on bool) { // a hub measures its load when it writes, at most every 100 ms
+			k.saturated.Store(on)
+			time.Sleep(100 * time.Millisecond)
+			say(3)
+			time.Sleep(100 * time.Millisecond)
+			k.got()
 		}
-		writes(0.6)
+		saturate(true)
 		say(4)
 		say(5)
 		say(6)
 		equal(t, "at once", k.got(), "")
-		time.Sleep(windowMax * time.Millisecond)
+		time.Sleep(10 * time.Millisecond)
 		equal(t, "pushes of a busy hub", k.got(), `{"push":{"messages":[`+line(4)+","+line(5)+","+line(6)+`]}}`)
-		writes(0)
+		saturate(false)
 		say(7)
 		say(8)
 		equal(t, "pushes of an idle one", k.got(), `{"push":{"messages":[`+line(7)+`]}}`+"\n"+`{"push":{"messages":[`+line(8)+`]}}`)

@@ -1,53 +1,12 @@
 package edge
 
 import (
-	"errors"
 	"strconv"
-	"sync"
-	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"muster/clients/wire"
 )
-
-var errDraining = errors.New("draining")
-
-type counters struct {
-	sessions, watches, waiting                           atomic.Int64 // present
-	accepted, rejected, opened, resumed, badTokens       atomic.Int64
-	commands, refused, limited, pings, announced, panics atomic.Int64
-	deliveries, frames, merged, withheld, stale, slow    atomic.Int64
-	entries, redelivered, retried, lapsed, unknown       atomic.Int64
-	lists, pages, changes                                atomic.Int64
-	closes                                               closeCount
-	answers                                              answerTimes
-}
-
-// closeCount counts closes by code.
-type closeCount struct {
-	mu sync.Mutex
-	by map[wire.CloseCode]int64
-}
-
-func (c *closeCount) add(code wire.CloseCode) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.by == nil {
-		c.by = make(map[wire.CloseCode]int64)
-	}
-	c.by[code]++
-}
-
-func (c *closeCount) copy() map[wire.CloseCode]int64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	m := make(map[wire.CloseCode]int64, len(c.by))
-	for k, v := range c.by {
-		m[k] = v
-	}
-	return m
-}
 
 // Stats is a snapshot of an edge. Conns, Sessions, Watches and Waiting are present counts, the
 // others have grown since the start.
@@ -84,21 +43,33 @@ type Stats struct {
 	Answers [len(AnswerBounds) + 1]uint64 // questions to cores, by how long they took
 }
 
-// Stats counts what the edge holds and has done.
+// Stats returns the edge node's current counts.
 func (e *Edge) Stats() Stats {
-	c := &e.count
-	routed, terms := e.links.known()
-	return Stats{
-		Routed: routed, Terms: terms,
-		Conns: e.sockets.count.Load(), Sessions: c.sessions.Load(), Watches: c.watches.Load(), Waiting: c.waiting.Load(),
-		Accepted: c.accepted.Load(), Rejected: c.rejected.Load(), Opened: c.opened.Load(), Resumed: c.resumed.Load(),
-		BadTokens: c.badTokens.Load(), Commands: c.commands.Load(), Refused: c.refused.Load(), RateLimited: c.limited.Load(),
-		Pings: c.pings.Load(), Deliveries: c.deliveries.Load(), Frames: c.frames.Load(), Merged: c.merged.Load(), Withheld: c.withheld.Load(),
-		Stale: c.stale.Load(), Slow: c.slow.Load(), Announced: c.announced.Load(), Panics: c.panics.Load(),
-		Entries: c.entries.Load(), Redelivered: c.redelivered.Load(), Retried: c.retried.Load(), Lapsed: c.lapsed.Load(), Unknown: c.unknown.Load(),
-		LobbyLists: c.lists.Load(), LobbyPages: c.pages.Load(),
-		Closes: c.closes.copy(), Changes: c.changes.Load(), Answers: c.answers.counts(),
+	c, h, se, routing := &e.conns.Count, &e.hubs.Count, &e.sessions.Count, e.hubs.Routing()
+	s := Stats{
+		Conns: e.conns.Sockets.Len(), Accepted: c.Accepted.Load(), Rejected: c.Rejected.Load(), Closes: c.Closes(),
+		Commands: c.Commands.Load(), Refused: c.Refused.Load(), RateLimited: c.RateLimited.Load(),
+		Pings: c.Pings.Load(), Slow: c.Slow.Load(),
+
+		Routed: routing.Routed, Terms: routing.Terms, Answers: e.answers.counts(),
+		Announced: h.Announced.Load(), Stale: h.Stale.Load(), Unknown: h.Unknown.Load(), Panics: h.Panics.Load(),
+
+		Sessions: se.Sessions.Load(), Waiting: se.Waiting.Load(), Opened: se.Opened.Load(), Resumed: se.Resumed.Load(),
+		BadTokens: se.BadTokens.Load(), Entries: se.Entries.Load(), Redelivered: se.Redelivered.Load(),
+		Retried: se.Retried.Load(),
+
+		LobbyLists: e.features.Lists.Watched.Load(), LobbyPages: e.features.Lists.Pushed.Load(),
 	}
+	for _, sv := range e.features.Watch {
+		s.Watches += sv.Count.Watches.Load()
+		s.Changes += sv.Count.Changes.Load()
+		s.Deliveries += sv.Count.Deliveries.Load()
+		s.Frames += sv.Count.Frames.Load()
+		s.Merged += sv.Count.Merged.Load()
+		s.Withheld += sv.Count.Withheld.Load()
+		s.Lapsed += sv.Count.Lapsed.Load()
+	}
+	return s
 }
 
 var _ prometheus.Collector = (*Edge)(nil)
@@ -177,7 +148,7 @@ func (e *Edge) Collect(to chan<- prometheus.Metric) {
 	for _, m := range metrics {
 		to <- prometheus.MustNewConstMetric(m.desc, m.kind, float64(m.value(&s)))
 	}
-	to <- e.count.answers.metric()
+	to <- e.answers.metric()
 	for code, n := range s.Closes {
 		to <- prometheus.MustNewConstMetric(closesDesc, prometheus.CounterValue, float64(n), strconv.Itoa(int(code)))
 	}

@@ -22,7 +22,7 @@ func TestRepairReachesEveryWatcher(t *testing.T) {
 	}
 	views := func(version uint64, state presence.State) {
 		for _, w := range watchers {
-			r.core.say(userShard(presence.Key{App: "default", User: "a"}), &link.Down{Body: &link.Down_Views{Views: &link.Views{
+			r.core.say(userShard("a"), &link.Down{Body: &link.Down_Views{Views: &link.Views{
 				App: "default", Watcher: w, Rows: []*link.Row{{
 					User: "a", Mask: uint32(presence.AllFields), Version: version,
 					View: &link.View{Mask: uint32(presence.AllFields), State: uint32(state), Since: 1},

@@ -24,8 +24,8 @@ func (call Directory) find(from request.Caller, shard uint32, what *link.Find) *
 	return &link.Down{Body: &link.Down_Answer{Answer: lost}}
 }
 
-// Query returns a list request without the name of its watch. Equal queries have equal results.
-func Query(m *wire.LobbyList) *wire.LobbyList {
+// queryOf returns a list request without the name of its watch. Equal queries have equal results.
+func queryOf(m *wire.LobbyList) *wire.LobbyList {
 	m = proto.CloneOf(m)
 	m.Watch = ""
 	return m
@@ -33,7 +33,7 @@ func Query(m *wire.LobbyList) *wire.LobbyList {
 
 // List requests one page of a lobby list.
 func (call Directory) List(app string, m *wire.LobbyList) *link.Down {
-	list := &link.Find{What: &link.Find_List{List: Query(m)}}
+	list := &link.Find{What: &link.Find_List{List: queryOf(m)}}
 	return call.find(request.Caller{App: app}, link.ListShard(app, m.Kind), list)
 }
 

@@ -3,4 +3,5 @@
 //	join.go        a join from start to finish, in the stages find, consent, seat, enter and get
 //	directory.go   the queries that list lobbies, and find one by code, by friend or for a quick join
 //	gate.go        what shields a room from a storm of joins: a queue, and a short memory of full lobbies
+//	lists.go       the lobby lists that sessions watch
 package lobby

@@ -13,7 +13,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge"
+	"muster/edge/hub"
 	"muster/edge/request"
 )
 
@@ -46,7 +46,7 @@ func within(json string) string {
 
 // subscription is a socket's place in a channel.
 type subscription struct {
-	conn       *conn
+	client     *client
 	channel    string
 	shard      uint32
 	user, info string // of a member
@@ -56,9 +56,9 @@ type subscription struct {
 }
 
 func (sub *subscription) caller() request.Caller {
-	c := sub.conn
+	c := sub.client
 	from := c.server.caller(cmp.Or(sub.user, c.id))
-	from.Session, from.Conn = c.id, c.out.ID()
+	from.Session, from.Conn = c.id, c.out.ID
 	return from
 }
 
@@ -76,36 +76,36 @@ func (s *Server) channelOf(sub *subscription) *channel {
 
 // enter begins a subscription. It may be called from anywhere, as may leave and relay.
 func (s *Server) enter(sub *subscription) {
-	s.cfg.Edge.InTurn(sub.shard, func(t edge.Turn) {
+	s.inTurn(sub.shard, func(h *hub.Hub) {
 		all := s.shards[sub.shard].channels
 		if all[sub.channel] == nil {
 			all[sub.channel] = &channel{name: sub.channel, subs: map[*subscription]bool{}}
 		}
 		all[sub.channel].subs[sub] = true
 		s.subscriptions.Inc()
-		s.askPlace(t, sub)
+		s.askPlace(h, sub)
 	})
 }
 
 // askPlace asks until a core has decided: a client does not ask twice.
-func (s *Server) askPlace(t edge.Turn, sub *subscription) {
+func (s *Server) askPlace(h *hub.Hub, sub *subscription) {
 	if s.channelOf(sub) == nil {
 		return
 	}
-	t.Ask(sub.place(), func(d *link.Down) {
+	h.CallNow(sub.shard, sub.place(), nil, func(d *link.Down) {
 		switch ch, r := s.channelOf(sub), d.GetRoom(); {
 		case ch == nil:
 		case r == nil || passes(r.Code):
 			time.AfterFunc(askAgain+rand.N(askAgain), func() {
-				s.cfg.Edge.InTurn(sub.shard, func(t edge.Turn) { s.askPlace(t, sub) })
+				s.inTurn(sub.shard, func(h *hub.Hub) { s.askPlace(h, sub) })
 			})
 		case r.Code == link.Code_OK:
 			sub.last, ch.waiting = r.Last, append(ch.waiting, sub)
 			ch.welcome()
 		default:
-			s.drop(t, sub, link.Cause_BYE)
-			sub.conn.forget(sub)
-			sub.conn.out.Send(refusalOf(sub.channel, r))
+			s.drop(h, sub, link.Cause_BYE)
+			sub.client.forget(sub)
+			sub.client.write(refusalOf(sub.channel, r))
 		}
 	})
 }
@@ -123,10 +123,10 @@ func refusalOf(channel string, r *link.RoomReply) []byte {
 }
 
 func (s *Server) leave(sub *subscription, cause link.Cause) {
-	s.cfg.Edge.InTurn(sub.shard, func(t edge.Turn) { s.drop(t, sub, cause) })
+	s.inTurn(sub.shard, func(h *hub.Hub) { s.drop(h, sub, cause) })
 }
 
-func (s *Server) drop(t edge.Turn, sub *subscription, cause link.Cause) {
+func (s *Server) drop(h *hub.Hub, sub *subscription, cause link.Cause) {
 	ch := s.channelOf(sub)
 	if ch == nil {
 		return
@@ -136,35 +136,42 @@ func (s *Server) drop(t edge.Turn, sub *subscription, cause link.Cause) {
 		delete(s.shards[sub.shard].channels, ch.name)
 	}
 	ch.waiting = slices.DeleteFunc(ch.waiting, func(other *subscription) bool { return other == sub })
-	t.Tell(request.Unsubscribe(sub.caller(), sub.channel, cause))
+	h.Notify(sub.shard, request.Unsubscribe(sub.caller(), sub.channel, cause))
 }
 
 // relay gives a client's event to the core, which gives it to the edges.
 func (s *Server) relay(from *subscription, e *link.ChannelEvent) {
-	s.cfg.Edge.InTurn(from.shard, func(t edge.Turn) {
+	s.inTurn(from.shard, func(h *hub.Hub) {
 		if s.channelOf(from) == nil || !from.ready {
-			from.conn.complain(0, "client events require a successful subscription")
+			from.client.complain(0, "client events require a successful subscription")
 			return
 		}
 		s.events.WithLabelValues("client").Inc()
-		t.Tell(request.Trigger(app, e))
+		h.Notify(from.shard, request.Trigger(app, e))
 	})
 }
 
-// Places implements edge.Dialect.
-func (s *Server) Places(shard uint32) (all []*link.RoomCommand) {
-	for _, ch := range s.shards[shard].channels {
+// announce lists the subscriptions of a shard for its new leader.
+func (s *Server) announce(a *hub.Announcement) {
+	if !a.Whole() {
+		return
+	}
+	for _, ch := range s.shards[a.Shard].channels {
 		for sub := range ch.subs {
-			all = append(all, sub.place().GetRoom())
+			c := sub.place().GetRoom()
+			m := a.Reserve(128 + len(c.Room) + len(c.User) + len(c.Session) + len(c.GetEnter().GetInfo()))
+			m.Rooms = append(m.Rooms, c)
 		}
 	}
-	return all
 }
 
-// Down implements edge.Dialect.
-func (s *Server) Down(m *link.Down) {
+// receive handles an event or a change of members in a channel. It returns false for any other message.
+func (s *Server) receive(m *link.Down) bool {
 	sh, e := &s.shards[m.Shard], m.GetChannelEvent()
-	name, _ := link.ChannelOf(cmp.Or(e.GetRoom(), m.GetRoomChange().GetRoom()))
+	name, ok := link.ChannelOf(cmp.Or(e.GetRoom(), m.GetRoomChange().GetRoom()))
+	if !ok && e == nil {
+		return false
+	}
 	switch ch := sh.channels[name]; {
 	case ch == nil:
 	case e == nil:
@@ -180,13 +187,14 @@ func (s *Server) Down(m *link.Down) {
 			}
 		}
 	}
+	return true
 }
 
 // tell writes frames to the subscribers, but for one socket.
 func (ch *channel) tell(frames []byte, except string) {
 	for sub := range ch.subs {
-		if sub.ready && sub.conn.id != except {
-			sub.conn.out.Send(frames)
+		if sub.ready && sub.client.id != except {
+			sub.client.write(frames)
 		}
 	}
 }
@@ -195,7 +203,7 @@ func (ch *channel) tell(frames []byte, except string) {
 func (ch *channel) close(user string) {
 	for sub := range ch.subs {
 		if sub.user == user {
-			sub.conn.out.Close(wire.CloseRevoked)
+			sub.client.out.Fail(wire.CloseRevoked)
 		}
 	}
 }
@@ -242,11 +250,11 @@ func (ch *channel) welcome() {
 		if _, is := ch.members[sub.user]; sub.user != "" && !is {
 			return false
 		}
-		sub.conn.out.Send(ch.succeeded())
+		sub.client.write(ch.succeeded())
 		if sub.last != nil {
-			sub.conn.out.Send(eventFrame(ch.name, sub.last))
+			sub.client.write(eventFrame(ch.name, sub.last))
 		} else if link.IsCacheChannel(ch.name) {
-			sub.conn.out.Send(eventFrame(ch.name, &link.ChannelEvent{Name: "pusher:cache_miss"}))
+			sub.client.write(eventFrame(ch.name, &link.ChannelEvent{Name: "pusher:cache_miss"}))
 		}
 		sub.ready, sub.last = true, nil
 		return true

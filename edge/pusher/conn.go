@@ -15,18 +15,18 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge"
+	"muster/edge/conn"
 	"muster/edge/request"
 )
 
 const activityTimeout = 30 // seconds of silence after which a client pings
 
-// conn is the protocol's side of one socket.
-type conn struct {
+// client is the protocol's side of one socket.
+type client struct {
 	server  *Server
 	id      string  // socket_id
 	refusal problem // why it is not let in, if it is not
-	out     *edge.Conn
+	out     *conn.Socket
 	events  *rate.Limiter // of Read
 
 	mu    sync.Mutex
@@ -35,8 +35,8 @@ type conn struct {
 	user  *user // nil: it has not signed in
 }
 
-func (s *Server) newConn(r *http.Request) *conn {
-	c := &conn{server: s, id: fmt.Sprintf("%d.%d", rand.Int64N(1e12), rand.Int64N(1e12))}
+func (s *Server) newClient(r *http.Request) *client {
+	c := &client{server: s, id: fmt.Sprintf("%d.%d", rand.Int64N(1e12), rand.Int64N(1e12))}
 	switch version := r.URL.Query().Get("protocol"); {
 	case r.PathValue("key") != s.cfg.Key:
 		c.refusal = problem{codeUnknownKey, "unknown app key"}
@@ -50,10 +50,10 @@ func (s *Server) newConn(r *http.Request) *conn {
 
 const notUpgraded = "channels are not available until all nodes are upgraded"
 
-// Begin implements edge.Speaker.
-func (c *conn) Begin(out *edge.Conn) {
+// Begin implements conn.Speaker.
+func (c *client) Begin(out *conn.Socket) {
 	if c.out = out; c.refusal.code != 0 {
-		out.Close(wire.CloseNotPermitted)
+		out.Fail(wire.CloseNotPermitted)
 		return
 	}
 	c.mu.Lock()
@@ -61,19 +61,19 @@ func (c *conn) Begin(out *edge.Conn) {
 	if !c.ended {
 		c.subs = map[string]*subscription{}
 		c.server.connections.Inc()
-		out.Send(frame("pusher:connection_established", "",
+		c.write(frame("pusher:connection_established", "",
 			object{"socket_id": c.id, "activity_timeout": activityTimeout}))
 	}
 }
 
-// Farewell implements edge.Speaker.
-func (c *conn) Farewell(why wire.CloseCode) ([]byte, uint16) {
+// Farewell implements conn.Speaker.
+func (c *client) Farewell(why wire.CloseCode) ([]byte, uint16) {
 	p := cmp.Or(c.refusal, closing(why))
 	return p.frame(), p.code
 }
 
-// End implements edge.Speaker.
-func (c *conn) End(cause link.Cause) {
+// End implements conn.Speaker.
+func (c *client) End(cause link.Cause) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.subs != nil {
@@ -85,8 +85,8 @@ func (c *conn) End(cause link.Cause) {
 	c.subs, c.ended = nil, true
 }
 
-// Shards implements edge.Speaker.
-func (c *conn) Shards() (set uint64) {
+// Shards implements conn.Speaker.
+func (c *client) Shards() (set uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, sub := range c.subs {
@@ -108,14 +108,14 @@ type params struct {
 	UserData      string `json:"user_data"`
 }
 
-// Read implements edge.Speaker.
-func (c *conn) Read(line []byte) {
+// Read implements conn.Speaker.
+func (c *client) Read(line []byte) {
 	var m message
 	switch {
 	case !utf8.Valid(line) || json.Unmarshal(line, &m) != nil:
 		c.complain(0, "a message must be a JSON object with event and data")
 	case m.Event == "pusher:ping":
-		c.out.Send(frame("pusher:pong", "", object{}))
+		c.write(frame("pusher:pong", "", object{}))
 	case m.Event == "pusher:pong":
 	case m.Event == "pusher:subscribe":
 		c.with(m, c.subscribe)
@@ -130,10 +130,13 @@ func (c *conn) Read(line []byte) {
 	}
 }
 
-func (c *conn) complain(code uint16, why string) { c.out.Send(problem{code, why}.frame()) }
+// write sends frames that are never modified afterwards.
+func (c *client) write(frames []byte) { c.out.WriteRaw(frames, true) }
+
+func (c *client) complain(code uint16, why string) { c.write(problem{code, why}.frame()) }
 
 // with goes on with the data of a message, which some clients put into a string.
-func (c *conn) with(m message, do func(params)) {
+func (c *client) with(m message, do func(params)) {
 	var r params
 	if within := ""; json.Unmarshal(m.Data, &within) == nil {
 		m.Data = []byte(within)
@@ -145,7 +148,7 @@ func (c *conn) with(m message, do func(params)) {
 	do(r)
 }
 
-func (c *conn) subscribe(r params) {
+func (c *client) subscribe(r params) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	sub, refused := c.authorize(r)
@@ -153,9 +156,9 @@ func (c *conn) subscribe(r params) {
 	switch {
 	case c.ended:
 	case refused != nil:
-		c.out.Send(refused)
+		c.write(refused)
 	case old == nil && len(c.subs) >= c.mostChannels(r.Channel):
-		c.out.Send(overLimit(r.Channel, fmt.Sprintf("a socket can subscribe to at most %d channels", maxSubscribed)))
+		c.write(overLimit(r.Channel, fmt.Sprintf("a socket can subscribe to at most %d channels", maxSubscribed)))
 	default:
 		if old != nil {
 			c.server.leave(old, link.Cause_BYE)
@@ -166,7 +169,7 @@ func (c *conn) subscribe(r params) {
 }
 
 // mostChannels is how many the socket may have when it adds one. That of its user does not count.
-func (c *conn) mostChannels(added string) int {
+func (c *client) mostChannels(added string) int {
 	if c.user != nil && (link.IsUserChannel(added) || c.subs[link.UserChannel(c.user.id)] != nil) {
 		return maxSubscribed + 1
 	}
@@ -178,8 +181,8 @@ func overLimit(channel, why string) []byte {
 }
 
 // authorize is the subscription that a request is good for, or the frame that says why it is not.
-func (c *conn) authorize(r params) (sub *subscription, refused []byte) {
-	sub = &subscription{conn: c, channel: r.Channel, shard: shardOf(r.Channel)}
+func (c *client) authorize(r params) (sub *subscription, refused []byte) {
+	sub = &subscription{client: c, channel: r.Channel, shard: shardOf(r.Channel)}
 	signed := []string{c.id, r.Channel}
 	if r.ChannelData != "" {
 		signed = append(signed, r.ChannelData)
@@ -228,7 +231,7 @@ func (s *Server) member(data string) (user, info string, _ *request.Fault) {
 	return string(m.ID), short.String(), request.Member(s.caller(string(m.ID)), short.String())
 }
 
-func (c *conn) unsubscribe(r params) {
+func (c *client) unsubscribe(r params) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if sub := c.subs[r.Channel]; sub != nil {
@@ -238,7 +241,7 @@ func (c *conn) unsubscribe(r params) {
 }
 
 // forget drops a subscription that the core has refused.
-func (c *conn) forget(sub *subscription) {
+func (c *client) forget(sub *subscription) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.subs[sub.channel] == sub {
@@ -247,7 +250,7 @@ func (c *conn) forget(sub *subscription) {
 }
 
 // send takes a client's event for the other subscribers.
-func (c *conn) send(m message) {
+func (c *client) send(m message) {
 	if c.events == nil {
 		c.events = rate.NewLimiter(clientRate, clientRate)
 	}

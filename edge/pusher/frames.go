@@ -5,7 +5,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge"
+	"muster/edge/conn"
 )
 
 // object is a JSON object that is written once.
@@ -29,7 +29,7 @@ func eventFrame(channel string, e *link.ChannelEvent) []byte {
 	if e.Data != "" {
 		line += `,"data":` + e.Data
 	}
-	return edge.TextFrame([]byte(line + "}"))
+	return conn.TextFrame([]byte(line + "}"))
 }
 
 // frame is an event of the protocol itself, whose data is JSON within a string.

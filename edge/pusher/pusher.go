@@ -10,6 +10,7 @@ import (
 	"muster/edge"
 	"muster/edge/actions"
 	"muster/edge/auth"
+	"muster/edge/hub"
 	"muster/edge/request"
 )
 
@@ -47,14 +48,16 @@ func New(cfg Config) *Server {
 	for i := range s.shards {
 		s.shards[i].channels = map[string]*channel{}
 	}
-	cfg.Edge.Speak(s)
+	for _, h := range cfg.Edge.Hubs() {
+		h.Attach(hub.Feature{Receive: s.receive, Announce: s.announce})
+	}
 	return s
 }
 
 // Handle adds the paths of sockets and of the HTTP API.
 func (s *Server) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("GET /app/{key}", func(w http.ResponseWriter, r *http.Request) {
-		s.cfg.Edge.Accept(w, r, s.newConn(r))
+		s.cfg.Edge.Accept(w, r, s.newClient(r))
 	})
 	for pattern, do := range map[string]operation{
 		"POST /apps/{app}/events":                             s.trigger,
@@ -66,6 +69,12 @@ func (s *Server) Handle(mux *http.ServeMux) {
 	} {
 		mux.Handle(pattern, s.signed(do))
 	}
+}
+
+// inTurn runs task in a turn of the hub that owns a shard.
+func (s *Server) inTurn(shard uint32, task func(*hub.Hub)) {
+	h := s.cfg.Edge.Hubs().Of(shard)
+	h.Send(func() { task(h) })
 }
 
 var socketID = regexp.MustCompile(`^\d{1,20}\.\d{1,20}$`)

@@ -26,7 +26,7 @@ type seen struct {
 }
 
 // signIn makes the socket a session of the user whom the application has signed for.
-func (c *conn) signIn(r params) {
+func (c *client) signIn(r params) {
 	var data struct {
 		ID        userID
 		Watchlist []userID
@@ -39,13 +39,13 @@ func (c *conn) signIn(r params) {
 	default:
 		claims := &auth.Claims{App: app, User: string(data.ID), Watch: c.watchlist(data.Watchlist)}
 		if c.become(claims, r.UserData) {
-			c.out.Connect(claims, &wire.Connect{DeviceId: c.id, Client: "pusher"})
+			c.server.cfg.Edge.Connect(c.out, claims, &wire.Connect{DeviceId: c.id, Client: "pusher"})
 		}
 	}
 }
 
 // become gives the socket its user, and reports whether it had none.
-func (c *conn) become(claims *auth.Claims, data string) bool {
+func (c *client) become(claims *auth.Claims, data string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -58,13 +58,13 @@ func (c *conn) become(claims *auth.Claims, data string) bool {
 	case c.user.id != claims.User:
 		c.complain(codeUnauthorized, "this socket has signed in as another user")
 	case c.user.connected:
-		c.out.Send(c.user.success())
+		c.write(c.user.success())
 	}
 	return false
 }
 
 // watchlist is those of the ids that can be watched.
-func (c *conn) watchlist(ids []userID) (list []string) {
+func (c *client) watchlist(ids []userID) (list []string) {
 	for _, id := range ids {
 		if wire.ValidUser(string(id)) {
 			list = append(list, string(id))
@@ -80,9 +80,9 @@ func (u *user) success() []byte {
 	return frame("pusher:signin_success", "", object{"user_data": u.data})
 }
 
-// Translate implements edge.Speaker. Of all that a session is told the protocol has words for its beginning, and for
+// Translate implements conn.Speaker. Of all that a session is told the protocol has words for its beginning, and for
 // who is online. A refusal is followed by the end of the socket, which says why.
-func (c *conn) Translate(r *wire.Reply) (frames []byte) {
+func (c *client) Translate(r *wire.Reply) (frames []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.user == nil {

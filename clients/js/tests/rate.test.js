@@ -1,4 +1,4 @@
-// A client that has much to say at once, and a server with the limits of edge/limits.go.
+// A client that has much to say at once, and a server with the limits of edge/config.go.
 import { test } from "node:test";
 import assert from "node:assert/strict";
 import { Socket, client, pass, turn, up } from "./harness.js";

@@ -1,0 +1,145 @@
+package chat
+
+import (
+	"slices"
+	"sync"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/conn"
+	"muster/edge/hub"
+	"muster/edge/request"
+	"muster/edge/rooms"
+)
+
+// followsConversations marks a socket that follows all conversations of its user.
+var followsConversations = conn.NewFlag()
+
+// Conversations collects the state of a user's conversations for a reply. The user's list supplies the rooms and their
+// settings, and each room's shard adds the rest.
+type Conversations struct {
+	gather *hub.Gather
+	mu     sync.Mutex
+	byRoom map[string]*wire.Conversation // an entry has an epoch once its room has answered
+	err    *wire.Error
+}
+
+// merge adds one shard's answer, which is nil if there was none.
+func (c *Conversations) merge(states []*wire.Conversation) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if request.Stand(c.byRoom, states); states == nil {
+		c.err = wire.CodeMoving.Error("", request.RetryDelay)
+	}
+}
+
+// Page returns one page of the conversations once they are gathered. It returns nil if c is nil or incomplete.
+func (c *Conversations) Page(m *wire.Conversations) *wire.ConversationsReply {
+	if c == nil || c.err != nil {
+		return nil
+	}
+	return request.Page(m, c.byRoom)
+}
+
+// ConversationsCommand runs the command conversations.
+func (sv *Service) ConversationsCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	if !sv.cfg.Upgraded() {
+		return request.NotUpgraded("conversations")
+	}
+	g := &hub.Gather{Socket: s}
+	g.Add()
+	list := sv.FollowConversations(g)
+	g.Then = func() {
+		if list.err != nil {
+			s.Reject(c.Id, list.err)
+			return
+		}
+		page := list.Page(c.GetConversations())
+		s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_Conversations{Conversations: page}})
+	}
+	g.Done(sv.hub)
+	return nil
+}
+
+// FollowConversations makes g's socket follow its user's conversations from now on. g waits for their state.
+func (sv *Service) FollowConversations(g *hub.Gather) *Conversations {
+	list := &Conversations{gather: g}
+	g.Socket.Set(followsConversations, true)
+	g.Add()
+	sv.fetchList(g.Socket, func(all []*wire.Conversation, err *wire.Error) {
+		list.byRoom, list.err = make(map[string]*wire.Conversation, len(all)), err
+		for _, c := range all {
+			list.byRoom[c.Room] = c
+		}
+		sv.followEverywhere(g.Socket, all, list)
+		g.Done(sv.hub)
+	})
+	return list
+}
+
+// reloadConversations makes up for changes of a user's list that were lost with a link.
+func (sv *Service) reloadConversations(s *conn.Socket) {
+	if !s.Is(followsConversations) || s.Closing() {
+		return
+	}
+	sv.fetchList(s, func(all []*wire.Conversation, err *wire.Error) {
+		if err != nil {
+			sv.hub.After(request.RetryDelay, func() { sv.reloadConversations(s) })
+		}
+		if len(all) > 0 {
+			s.Push(&wire.Push{Conversations: all})
+		}
+		sv.followEverywhere(s, all, nil)
+	})
+}
+
+// fetchList reads the user's conversations and their settings, without those that the socket's token excludes.
+func (sv *Service) fetchList(s *conn.Socket, then func([]*wire.Conversation, *wire.Error)) {
+	sv.hub.Call(s.User.Shard, request.ListOf(s.User.Key.App, s.User.Key.ID), nil, func(d *link.Down) {
+		allowed := sv.cfg.AllowedRooms(s)
+		excluded := func(c *wire.Conversation) bool { return !allowed.Has(c.Room) }
+		then(slices.DeleteFunc(request.Listed(d), excluded), request.SocketRefusal(d))
+	})
+}
+
+// followEverywhere has each hub follow its share of the conversations. Their state goes into list. If that is nil, the
+// state of newly followed rooms is pushed.
+func (sv *Service) followEverywhere(s *conn.Socket, all []*wire.Conversation, list *Conversations) {
+	parts := map[*Service][]string{}
+	for _, c := range all {
+		peer := sv.peers.Of(rooms.KeyFor(s, c.Room).Shard())
+		parts[peer] = append(parts[peer], c.Room)
+	}
+	for peer, ids := range parts {
+		if list != nil {
+			list.gather.Add()
+		}
+		sv.hub.Pass(uint32(peer.hub.Index), func() {
+			if peer.follow(s, ids, list, list == nil); list != nil {
+				list.gather.Done(peer.hub)
+			}
+		})
+	}
+}
+
+// deliverListChange passes on a push that is addressed to a user and not to a room: a new conversation, changed
+// settings of one, or a matchmaking ticket.
+func (sv *Service) deliverListChange(m *link.RoomSaid) {
+	room := m.Joined
+	for _, c := range m.Push.GetConversations() {
+		room = c.Room
+	}
+	for _, s := range sv.socketsOf(m.App, m.User) {
+		switch allowed := sv.cfg.AllowedRooms(s); {
+		case s.Closing():
+		case m.Push.GetTicket() != nil && allowed == nil:
+			s.Push(m.Push)
+		case !s.Is(followsConversations) || !allowed.Has(room):
+		case m.Joined != "":
+			shard, ids := rooms.KeyFor(s, room).Shard(), []string{room}
+			sv.hub.Pass(shard, func() { sv.peers.Of(shard).follow(s, ids, nil, false) })
+		default:
+			s.Push(m.Push)
+		}
+	}
+}

@@ -1,0 +1,213 @@
+package chat
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/conn"
+	"muster/edge/hub"
+	"muster/edge/rooms"
+)
+
+// batch holds the entries of one room that go out in one frame. Much of a busy hub's time is spent in the kernel, once
+// per frame, so batches grow as the hub gets busier.
+type batch struct {
+	entries []*wire.RoomMessage
+	bytes   int
+	large   bool // the room is large; see largerooms.go
+	traced  []*hub.Fanout
+}
+
+// deliver passes on a push that a persistent room or a conversation list has published.
+func (sv *Service) deliver(shard uint32, m *link.RoomSaid) {
+	switch key := (rooms.Key{App: m.App, ID: m.Room}); {
+	case m.Room == "":
+		sv.deliverListChange(m)
+	case len(m.Push.GetCast()) > 0:
+		sv.deliverCast(sv.rooms.Room(shard, key), m.App, m.Push.Cast[0])
+	case len(m.Push.GetAppend()) > 0:
+		sv.flushBatch(key)
+		sv.deliverChunk(shard, key, m.Push)
+	case m.Withheld: // clients must fetch the entries
+		sv.flushBatch(key)
+		sv.broadcast(key, m.Large, func(s *conn.Socket) []byte {
+			sv.markMissed(key, s)
+			return nil
+		})
+	case m.User != "":
+		sv.flushBatch(key)
+		push := &conn.Broadcast{Push: m.Push}
+		for _, user := range append(slices.Clip(m.Users), m.User) {
+			sv.deliverToUser(shard, key, user, push)
+		}
+	default:
+		sv.addToBatch(shard, key, m)
+	}
+}
+
+// deliverToUser writes to the sockets of one user that hear a room. Only followers get a change of the conversation.
+func (sv *Service) deliverToUser(shard uint32, key rooms.Key, user string, push *conn.Broadcast) {
+	f := sv.followed[shard][key]
+	for _, s := range sv.socketsOf(key.App, user) {
+		entered := sv.hasEntered(shard, key, s)
+		if sv.follower(f, s).hears() || entered && len(push.Push.GetConversations()) == 0 {
+			s.Write(sv.frameFor(key, s, push))
+		}
+	}
+}
+
+// deliverChunk writes a chunk of a streamed message to the sockets in the room that keep up. The others notice the gap.
+func (sv *Service) deliverChunk(shard uint32, key rooms.Key, chunk *wire.Push) {
+	if r := sv.rooms.Room(shard, key); r != nil {
+		push := &conn.Broadcast{Push: chunk}
+		sv.rooms.Broadcast(r, func(_ *rooms.Subscription, s *conn.Socket) []byte {
+			if s.Congested() {
+				return nil
+			}
+			return sv.frameFor(key, s, push)
+		})
+	}
+}
+
+func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomSaid) {
+	if len(sv.batches) == 0 {
+		sv.scheduleFlush()
+	}
+	b, entries := sv.batches[key], m.Push.GetMessages()
+	b.entries, b.bytes, b.large = append(b.entries, entries...), b.bytes+proto.Size(m.Push), m.Large
+	if f := sv.hub.Out.Fanout(); f != nil {
+		b.traced = append(b.traced, f)
+	}
+	if sv.batches[key] = b; b.bytes > hub.FrameTarget {
+		sv.flushBatch(key)
+	}
+	if f := sv.followed[shard][key]; f != nil {
+		for _, e := range entries {
+			if sv.dismissFollowers(f, e); m.Large {
+				sv.notifyMentioned(f, e)
+			}
+		}
+	}
+}
+
+// scheduleFlush has the batches written in the hub's next flush or, if the hub is busy, after its batch window.
+func (sv *Service) scheduleFlush() {
+	if window := sv.hub.Out.BatchWindow(); window == 0 {
+		sv.hub.Out.FlushSoon()
+	} else {
+		sv.flushAt = sv.hub.Now() + window
+		sv.hub.TickBy(sv.flushAt)
+	}
+}
+
+// flushDueBatches writes all batches if they are due, and reports whether there were any.
+func (sv *Service) flushDueBatches(now int64) bool {
+	if len(sv.batches) == 0 {
+		return false
+	}
+	if sv.flushAt > now {
+		sv.hub.TickBy(sv.flushAt)
+		return true
+	}
+	for key := range sv.batches {
+		sv.flushBatch(key)
+	}
+	return true
+}
+
+// flushBatch writes a room's batch, if it has one.
+func (sv *Service) flushBatch(key rooms.Key) {
+	b, ok := sv.batches[key]
+	if !ok {
+		return
+	}
+	if delete(sv.batches, key); len(sv.batches) == 0 {
+		sv.flushAt = 0
+	}
+	push := &conn.Broadcast{Push: &wire.Push{Messages: b.entries}}
+	sv.broadcast(key, b.large, func(s *conn.Socket) []byte {
+		for _, f := range b.traced {
+			sv.hub.Out.TraceWrite(f, s)
+		}
+		return sv.frameFor(key, s, push)
+	})
+}
+
+// broadcast writes once to each socket that gets a room's entries immediately.
+func (sv *Service) broadcast(key rooms.Key, large bool, render func(*conn.Socket) []byte) {
+	shard := key.Shard()
+	switch f := sv.followed[shard][key]; {
+	case f == nil:
+	case large:
+		sv.startRotation(f)
+	default:
+		for _, who := range f.followers {
+			if who.admitted {
+				who.socket.Write(render(who.socket))
+			}
+		}
+	}
+	if r, f := sv.rooms.Room(shard, key), sv.followed[shard][key]; r != nil {
+		sv.rooms.Broadcast(r, func(_ *rooms.Subscription, s *conn.Socket) []byte {
+			if !large && sv.follower(f, s).hears() {
+				return nil
+			}
+			return render(s)
+		})
+	}
+}
+
+// hasEntered reports whether a socket has entered a room and hears it. If so, it has received all earlier broadcasts.
+func (sv *Service) hasEntered(shard uint32, key rooms.Key, s *conn.Socket) bool {
+	return sv.rooms.Subscription(sv.rooms.Room(shard, key), s).Hears()
+}
+
+// frameFor returns the frame to write to a socket now. It returns nil if the socket does not keep up, or if the frame
+// was posted instead.
+func (sv *Service) frameFor(key rooms.Key, s *conn.Socket, push *conn.Broadcast) []byte {
+	switch {
+	case s.Closing():
+	case s.Congested() || len(sv.missed[s]) > 0:
+		sv.markMissed(key, s)
+	case sv.hub.Out.HasPosted(s): // share one write with, for example, the sender's reply
+		sv.hub.Out.Post(s, push.Frame())
+	default:
+		return push.Frame()
+	}
+	return nil
+}
+
+// markMissed records that a socket has missed entries of a room. It is told so as soon as it is writable.
+func (sv *Service) markMissed(key rooms.Key, s *conn.Socket) {
+	if s.Closing() {
+		return
+	}
+	if !slices.Contains(sv.missed[s], key) {
+		sv.missed[s] = append(sv.missed[s], key)
+	}
+	if sv.hub.Out.Writable(s) {
+		sv.reportMissed(s)
+	}
+}
+
+// reportMissed tells a socket in which rooms it has missed entries. For rooms that it follows, it gets the current
+// state of the conversation instead.
+func (sv *Service) reportMissed(s *conn.Socket) {
+	var followed, entered []string
+	for _, key := range sv.missed[s] {
+		if sv.follower(sv.followed[key.Shard()][key], s) != nil {
+			followed = append(followed, key.ID)
+		} else {
+			entered = append(entered, key.ID)
+		}
+	}
+	if delete(sv.missed, s); entered != nil {
+		s.Push(&wire.Push{Missed: entered})
+	}
+	if followed != nil {
+		sv.follow(s, followed, nil, false)
+	}
+}

@@ -1,0 +1,128 @@
+package conn
+
+import (
+	"cmp"
+	"net"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+const closeTimeout = 2000 // ms that the peer has to answer a close frame
+
+// CloseReason says why a socket ends.
+type CloseReason struct {
+	Code  wire.CloseCode // for the client
+	Text  string         // for the client; defaults to the code's standard reason
+	Retry time.Duration  // how long the client should wait before it reconnects
+	Cause link.Cause     // for the core node, which derives the session's grace period from it
+}
+
+var (
+	rateLimited = CloseReason{Code: wire.CloseRateLimited, Cause: link.Cause_SILENCE, Retry: 5 * time.Second}
+	drained     = CloseReason{Code: wire.CloseDrain, Cause: link.Cause_DRAIN}
+)
+
+// Fail closes the socket with a code. Its session gets the same grace period as after a lost connection.
+func (s *Socket) Fail(code wire.CloseCode) {
+	s.Close(CloseReason{Code: code, Cause: link.Cause_SILENCE})
+}
+
+// Close sends a disconnect push and a close frame, and ends the session.
+func (s *Socket) Close(why CloseReason) {
+	from, ok := s.Advance(closing)
+	if !ok {
+		return
+	}
+	now := s.server.Now()
+	s.deadline.Store(now + closeTimeout)
+	if s.speaker != nil {
+		last, status := s.speaker.Farewell(why.Code)
+		s.out.finish(now, last, closeFrame(status, ""))
+	} else {
+		last := PushFrame(&wire.Push{Disconnect: &wire.DisconnectPush{
+			Code: uint32(why.Code), Reason: cmp.Or(why.Text, why.Code.Reason()), Reconnect: why.Code.Reconnect(),
+			RetryAfterMs: uint64(why.Retry.Milliseconds()),
+		}})
+		s.out.finish(now, last, closeFrame(uint16(why.Code), why.Code.Reason()))
+	}
+	s.server.Count.countClose(why.Code)
+	s.reportEnd(from, why)
+	s.server.wheel.schedule(s, now+closeTimeout)
+}
+
+// Bye closes the socket normally, at the client's request.
+func (s *Socket) Bye() {
+	from, ok := s.Advance(closing)
+	if !ok {
+		return
+	}
+	now, normal := s.server.Now(), wire.CloseCode(websocket.StatusNormalClosure)
+	s.deadline.Store(now + closeTimeout)
+	s.out.finish(now, closeFrame(uint16(normal), normal.Reason()))
+	s.reportEnd(from, CloseReason{Cause: link.Cause_BYE})
+	s.server.wheel.schedule(s, now+closeTimeout)
+}
+
+// Lost ends a socket whose peer has gone. err is the read error. Only the reading goroutine may call it.
+func (s *Socket) Lost(err error) {
+	cause := link.Cause_GONE
+	if websocket.CloseStatus(err) == websocket.StatusNormalClosure {
+		cause = link.Cause_BYE
+	}
+	if from, ok := s.Advance(closing); ok {
+		s.reportEnd(from, CloseReason{Cause: cause})
+	}
+	s.shutDownReader()
+}
+
+// reportEnd notifies the layers above that the socket has left the given phase and is closing.
+func (s *Socket) reportEnd(from Phase, why CloseReason) {
+	if s.Is(Traced) {
+		s.server.hubs.AbortWrites(s, why.Code)
+	}
+	if s.speaker != nil {
+		s.speaker.End(why.Cause)
+	}
+	if from != Fresh {
+		s.server.handler.Ended(s, why.Cause)
+	}
+}
+
+// shutDown closes the transport. It may be called from any goroutine, more than once.
+func (s *Socket) shutDown() {
+	if s.releaseTransport() && s.ws != nil {
+		go s.ws.CloseNow() // frees the library's resources, but waits for a reader that is still inside the library
+	}
+}
+
+// shutDownReader is shutDown for the reading goroutine, which need not wait for itself.
+func (s *Socket) shutDownReader() {
+	if s.releaseTransport() && s.ws != nil {
+		s.ws.CloseNow()
+	}
+}
+
+func (s *Socket) releaseTransport() (first bool) {
+	if _, ok := s.Advance(closed); !ok {
+		return false
+	}
+	s.disconnect()
+	s.out.abandon()
+	s.Release()
+	return true
+}
+
+// disconnect closes the descriptor, once.
+func (s *Socket) disconnect() error {
+	if Flag(s.flags.Or(uint32(disconnected)))&disconnected != 0 {
+		return net.ErrClosed
+	}
+	if s.Is(polled) {
+		s.server.poller.Remove(&s.nc)
+	}
+	return s.nc.Close()
+}

@@ -1,0 +1,259 @@
+package conn
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"io"
+	"sync/atomic"
+
+	"github.com/coder/websocket"
+
+	"muster/clients/wire"
+)
+
+const (
+	maxUnverified  = 64 << 20 // bytes in the read buffers of all unauthenticated sockets together
+	maxIdleReaders = 128      // about as many as read concurrently when many clients connect at once
+)
+
+// readerPool reads from sockets that have data. It reuses goroutines, because a new one has to grow its stack for each
+// command.
+type readerPool struct {
+	work chan *Socket
+	idle atomic.Int32
+}
+
+// read hands a socket to an idle goroutine or starts one. It never waits for a busy one, which a client can block by
+// sending half a frame.
+func (p *readerPool) read(s *Socket) {
+	select {
+	case p.work <- s:
+	default:
+		go p.run(s)
+	}
+}
+
+func (p *readerPool) run(s *Socket) {
+	for s != nil {
+		s.in.Run(&s.nc, s.readAvailable)
+		if p.idle.Add(1) > maxIdleReaders {
+			p.idle.Add(-1)
+			return
+		}
+		s = <-p.work // nil when the server closes
+		p.idle.Add(-1)
+	}
+}
+
+// Readable is called by the poller.
+func (s *Socket) Readable(ended bool) {
+	if ended {
+		s.nc.End()
+	}
+	if s.in.Note() {
+		s.server.readers.read(s)
+	}
+}
+
+// readAvailable reads frames until the kernel's buffer is empty.
+func (s *Socket) readAvailable() {
+	for s.readFrame() {
+		if s.br.Buffered() == 0 && s.nc.Drained() {
+			return
+		}
+	}
+}
+
+// readUntilClosed reads from a connection that the poller cannot watch.
+func (s *Socket) readUntilClosed() {
+	for s.readFrame() {
+	}
+}
+
+var (
+	errTooLarge = errors.New("frame larger than 64 KiB")
+	errCrowded  = errors.New("too many unauthenticated frames at once")
+)
+
+// readFrame reads and handles one message. It returns false when there is nothing more to read.
+func (s *Socket) readFrame() bool {
+	if s.Closing() {
+		return s.awaitCloseFrame()
+	}
+	if s.readPong() {
+		return true
+	}
+	typ, r, err := s.ws.Reader(context.Background())
+	if err != nil {
+		s.Lost(err)
+		return false
+	}
+	holder := buffers.get()
+	b, err := s.readMessage(r, *holder)
+	defer func() { buffers.put(holder, b) }()
+	switch {
+	case err == nil:
+		if !s.Closing() {
+			s.handleMessage(typ, b)
+		}
+	case errors.Is(err, errTooLarge):
+		s.Fail(wire.CloseDecode)
+		s.Set(midFrame, true)
+	case errors.Is(err, errCrowded):
+		s.Close(rateLimited)
+		s.Set(midFrame, true)
+	default:
+		s.Lost(err)
+		return false
+	}
+	return true
+}
+
+// awaitCloseFrame discards input until the peer answers the close frame, so that the peer sees the close code and not
+// a TCP reset. The timer wheel closes the transport if no answer comes.
+func (s *Socket) awaitCloseFrame() bool {
+	op, err := s.skipFrame()
+	if err != nil || op == opClose {
+		s.shutDownReader()
+		return false
+	}
+	return true
+}
+
+// skipFrame discards a frame and returns its first byte. If the frame boundaries are unknown, it discards some bytes.
+func (s *Socket) skipFrame() (op byte, err error) {
+	if s.Is(midFrame) {
+		var scrap [512]byte
+		_, err := s.br.Read(scrap[:])
+		return 0, err
+	}
+	var head [2]byte
+	if _, err = io.ReadFull(s.br, head[:]); err != nil {
+		return 0, err
+	}
+	var size [8]byte
+	switch short := head[1] & 0x7f; short {
+	case 126:
+		_, err = io.ReadFull(s.br, size[6:])
+	case 127:
+		_, err = io.ReadFull(s.br, size[:])
+	default:
+		size[7] = short
+	}
+	if err == nil {
+		const mask = 4 // bytes in every client frame
+		_, err = io.CopyN(io.Discard, s.br, mask+int64(binary.BigEndian.Uint64(size[:])))
+	}
+	return head[0], err
+}
+
+// readMessage reads a whole message into b, which grows up to the frame limit.
+func (s *Socket) readMessage(r io.Reader, b []byte) (_ []byte, err error) {
+	unverified := s.Phase() == Fresh
+	charged := 0
+	charge := func(n int) bool {
+		charged += n
+		return !unverified || s.server.unverified.Add(int64(n)) <= maxUnverified
+	}
+	defer func() {
+		if unverified {
+			s.server.unverified.Add(int64(-charged))
+		}
+	}()
+	if !charge(cap(b)) {
+		return b, errCrowded
+	}
+	for {
+		if len(b) > wire.MaxFrame {
+			return b, errTooLarge
+		}
+		if len(b) == cap(b) {
+			more := min(3*cap(b), wire.MaxFrame+1-cap(b))
+			if !charge(more) {
+				return b, errCrowded
+			}
+			b = append(make([]byte, 0, cap(b)+more), b...)
+		}
+		n, err := r.Read(b[len(b):cap(b)])
+		b = b[:len(b)+n]
+		if err == io.EOF && len(b) <= wire.MaxFrame {
+			return b, nil
+		}
+		if err != nil && err != io.EOF {
+			return b, err
+		}
+	}
+}
+
+func (s *Socket) handleMessage(typ websocket.MessageType, b []byte) {
+	s.lastRead.Store(s.server.Now())
+	switch {
+	case typ == websocket.MessageBinary:
+		s.Fail(wire.CloseDecode)
+	case s.speaker != nil:
+		if s.chargeFrame() {
+			s.speaker.Read(b)
+		}
+	case !wire.IsPing(b):
+		if s.decodeCommands(b) != nil {
+			s.Fail(wire.CloseDecode)
+		}
+	case s.Phase() == Fresh:
+		s.Fail(wire.CloseBeforeConnect)
+	default:
+		s.chargeFrame()
+	}
+}
+
+// decodeCommands handles the commands of a frame. An invalid field fails only its command. Any other error fails the
+// frame and is returned.
+func (s *Socket) decodeCommands(frame []byte) error {
+	lines, err := wire.Lines(frame)
+	if err != nil {
+		return err
+	}
+	for line := range lines {
+		c := new(wire.Command)
+		err := wire.Decode(line, c)
+		bad, _ := err.(*wire.FieldError)
+		switch {
+		case err != nil && bad == nil:
+			return err
+		case s.Phase() == Fresh:
+			s.server.handler.Open(s, c, bad)
+		default:
+			s.HandleCommand(c, bad)
+		}
+		if s.Closing() {
+			break
+		}
+	}
+	return nil
+}
+
+// HandleCommand applies the rate limits to a command of an authenticated socket, and passes it to the handler if it is
+// well-formed. Only the reading goroutine may call it.
+func (s *Socket) HandleCommand(c *wire.Command, bad *wire.FieldError) {
+	s.server.Count.Commands.Add(1)
+	wait, ok, abusive := s.chargeCommand(c)
+	switch {
+	case abusive:
+		s.Close(rateLimited)
+	case !ok:
+		s.server.Count.RateLimited.Add(1)
+		id := c.Id
+		if bad != nil {
+			id = bad.ID
+		}
+		s.Reject(id, wire.CodeRateLimited.Error("", wait))
+	case bad != nil:
+		s.Reject(bad.ID, wire.CodeBadRequest.Error(bad.Error(), 0))
+	case c.Method == nil && c.Id == 0:
+		s.Fail(wire.CloseUnknownCommand)
+	case c.Method == nil:
+		s.Reject(c.Id, wire.CodeMethodNotFound.Error("", 0))
+	default:
+		s.server.handler.Command(s, c)
+	}
+}

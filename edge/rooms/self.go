@@ -1,0 +1,95 @@
+package rooms
+
+import (
+	"time"
+
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/clients/wire"
+	"muster/edge/conn"
+)
+
+// Appearance is the package's state for one user: what everyone may see of them. The user's State must embed it. It is
+// owned by the user's home hub, which copies it to the rooms that they occupy.
+type Appearance struct {
+	state         uint32
+	hidden        bool   // the user is invisible
+	sight         uint64 // see link.Occupant
+	term, version uint64
+}
+
+func (a *Appearance) appearance() *Appearance { return a }
+
+func appearanceOf(u *conn.User) *Appearance {
+	return u.State.(interface{ appearance() *Appearance }).appearance()
+}
+
+func occupantOf(u *conn.User) *link.Occupant {
+	a := appearanceOf(u)
+	o := &link.Occupant{User: u.Key.ID, State: a.state, Term: a.term, Version: a.version, Hidden: a.hidden}
+	if a.sight != 0 { // varies with the term, so that an edge node that could not ask the old leader asks the new one
+		o.Sight = a.sight + a.term*8
+	}
+	return o
+}
+
+// SetAppearance takes a user's view of themselves from their shard, and updates their rooms if others see a change.
+func (sv *Service) SetAppearance(u *conn.User, term uint64, v *link.SelfView) {
+	a := appearanceOf(u)
+	was := *a
+	*a = Appearance{hidden: v.Invisible, sight: v.Sight, term: term, version: v.Version}
+	if v.View != nil && v.Everyone&uint32(presence.FieldState) != 0 && !v.Invisible {
+		a.state = v.View.State
+	}
+	if was.state != a.state || was.sight != a.sight || a.sight != 0 && was.term != term || was.hidden != a.hidden {
+		sv.publishAppearance(u)
+	}
+}
+
+// applyResight tells a user's rooms that some viewers now see them differently.
+func (sv *Service) applyResight(m *link.Resight) {
+	if u := sv.hub.Conns.Users.Get(m.App, m.User); u != nil && appearanceOf(u).sight != m.Sight {
+		appearanceOf(u).sight = m.Sight
+		sv.publishAppearance(u)
+	}
+}
+
+// publishAppearance sends a user's appearance to each room that they occupy, once.
+func (sv *Service) publishAppearance(u *conn.User) {
+	sent := make(map[string]bool)
+	for _, s := range u.Sockets() {
+		if !s.Is(conn.Attached) {
+			continue
+		}
+		for _, v := range visitsOf(s).list {
+			if v.occupy && !sent[v.room] {
+				sent[v.room] = true
+				key, state := KeyFor(s, v.room), occupantOf(u)
+				shard := key.Shard()
+				sv.hub.Pass(shard, func() { sv.peers.Of(shard).updateOccupant(shard, key, state) })
+			}
+		}
+	}
+}
+
+// updateOccupant stores a user's new appearance in their subscriptions, and sends it to the room's leader.
+func (sv *Service) updateOccupant(shard uint32, key Key, state *link.Occupant) {
+	r := sv.rooms[shard][key]
+	if r == nil {
+		return
+	}
+	var last *Subscription
+	for _, sub := range r.subs {
+		if sub.user == state.User && sub.occupy {
+			if r.mode == wire.ModeCounted && sub.state.Hidden && !state.Hidden { // they enter anew, without a push
+				sub.enteredAt = time.Now().UnixMilli()
+			}
+			sub.state, last = state, sub
+		}
+	}
+	if last != nil {
+		c := last.command(key)
+		c.What = &link.RoomCommand_Update{Update: state}
+		sv.hub.Notify(shard, toRoom(c))
+	}
+}

@@ -1,0 +1,178 @@
+package session
+
+import (
+	"cmp"
+
+	"muster/clients/wire"
+	"muster/edge/auth"
+	"muster/edge/conn"
+	"muster/edge/request"
+)
+
+const maxHeld = 64 // commands that may wait for connect, or for an earlier command
+
+// Command implements [conn.Handler]. It checks a command's permission and arguments, and passes it to the home hub
+// unless it concerns only the socket.
+func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command) {
+	if s.Is(conn.Sessionless) && !d.prepareSessionless(s, c) {
+		return
+	}
+	if c.GetConnect() != nil {
+		s.Fail(wire.CloseAlready)
+		return
+	}
+	entry, from := request.Of(c), d.caller(s)
+	var claims auth.Claims
+	if caps := stateOf(s).caps; caps != nil {
+		claims.Caps = *caps
+	}
+	for _, name := range append([]string{entry.Name}, request.Implied(c)...) {
+		if !claims.Allows(name, d.cfg.ClientRooms) {
+			s.Reject(c.Id, wire.CodePermissionDenied.Error("the token does not allow "+name, 0))
+			return
+		}
+	}
+	if bad := cmp.Or(entry.Check(from, c), AllowedRooms(s).Check(from, c)); bad != nil {
+		s.Reject(c.Id, bad.Wire())
+		return
+	}
+	if local := localCommands[entry.Name]; local != nil && !local(d, s, c) {
+		return
+	}
+	sv := d.home(s)
+	if span := d.startSpan(s, c); span == nil {
+		sv.hub.Send(func() { sv.runCommand(s, c) })
+	} else {
+		sv.hub.Send(func() {
+			sv.span = span
+			defer func() { sv.span = nil }()
+			sv.runCommand(s, c)
+		})
+	}
+}
+
+// localCommands run in the reading goroutine. If a handler returns true, the command also runs in the home hub.
+var localCommands = map[string]func(*Dispatcher, *conn.Socket, *wire.Command) (toHub bool){
+	"refresh":      (*Dispatcher).refreshCommand,
+	"activity":     (*Dispatcher).activityCommand,
+	"client_state": (*Dispatcher).clientStateCommand,
+	"ping": func(d *Dispatcher, s *conn.Socket, c *wire.Command) bool {
+		s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_Ping{Ping: &wire.PingReply{ServerAt: d.serverTime()}}})
+		return false
+	},
+	"bye": func(_ *Dispatcher, s *conn.Socket, c *wire.Command) bool {
+		s.Reply(request.Of(c).Done(c))
+		s.Bye()
+		return false
+	},
+}
+
+// commandHandler runs a command in the socket's home hub. It either returns a fault or takes care of the reply.
+type commandHandler func(*conn.Socket, *wire.Command) *request.Fault
+
+// commandTable returns the handlers of the commands whose declared owner is the edge node. All other commands are
+// forwarded to a core node.
+func (sv *Service) commandTable() map[string]commandHandler {
+	return map[string]commandHandler{
+		"activity":      sv.reportCommand,
+		"client_state":  sv.reportCommand,
+		"publish":       sv.publishCommand,
+		"ack":           sv.ackCommand,
+		"watch":         sv.watchCommand,
+		"query":         sv.watch.Query,
+		"room.enter":    sv.rooms.EnterCommand,
+		"room.leave":    sv.leaveCommand,
+		"room.window":   sv.rooms.WindowCommand,
+		"typing":        sv.chat.TypingCommand,
+		"conversations": sv.chat.ConversationsCommand,
+		"histories":     sv.historiesCommand,
+		"lobby.list":    sv.lobbyListCommand,
+	}
+}
+
+// runCommand starts a command, or queues it if it has to wait for an earlier one.
+func (sv *Service) runCommand(s *conn.Socket, c *wire.Command) {
+	if s.Closing() || sv.queueIfHeld(s, c) {
+		return
+	}
+	entry := request.Of(c)
+	input := sv.inputTime(entry, c)
+	if Invisible(s.User) { // a status may make the user visible, and must not show them as away first
+		sv.recordInput(s, input)
+	}
+	if handler := sv.commands[entry.Name]; handler == nil {
+		sv.newSocketCommand(s, c).forward()
+	} else if bad := handler(s, c); bad != nil {
+		s.Reject(c.Id, bad.Wire())
+		return
+	}
+	sv.recordInput(s, input)
+}
+
+// queueIfHeld reports whether a command has to wait. If so, it queues or rejects the command.
+func (sv *Service) queueIfHeld(s *conn.Socket, c *wire.Command) bool {
+	switch o, x := sv.openers[s.ID], stateOf(s).extra; {
+	case o != nil && len(o.waiting) == maxHeld:
+		s.Reject(c.Id, wire.CodeNotReady.Error("connect has not completed yet", request.RetryDelay))
+	case o != nil:
+		o.waiting = append(o.waiting, c)
+	case x == nil || x.held == nil:
+		return false
+	case len(x.held) > maxHeld:
+		s.Reject(c.Id, wire.CodeBusy.Error("too many commands are waiting for an earlier one", request.RetryDelay))
+	default:
+		x.held = append(x.held, c)
+	}
+	return true
+}
+
+// holdBehind makes a socket's later commands wait for c.
+func holdBehind(s *conn.Socket, c *wire.Command) { stateOf(s).ensureExtra().held = []*wire.Command{c} }
+
+// releaseHeld ends a hold and runs the held commands, beginning at a position. Position 0 is the holding command.
+func (sv *Service) releaseHeld(s *conn.Socket, from int) {
+	x := stateOf(s).extra
+	held := x.held[from:]
+	x.held = nil
+	for _, c := range held {
+		sv.runCommand(s, c)
+	}
+}
+
+// watchCommand postpones a watch that may exceed the limit until the earlier ones have finished and the count is known.
+func (sv *Service) watchCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	bad := sv.watch.Watch(s, c)
+	if bad != nil && sv.watch.Changing(s) {
+		holdBehind(s, c)
+		return nil
+	}
+	return bad
+}
+
+func (sv *Service) retryWatch(s *conn.Socket) {
+	if x := stateOf(s).extra; x != nil && x.held != nil && x.held[0].GetWatch() != nil {
+		sv.releaseHeld(s, 0)
+	}
+}
+
+func (sv *Service) leaveCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	sv.chat.StopTyping(s, c.GetRoomLeave().Room)
+	sv.rooms.LeaveCommand(s, c)
+	return nil
+}
+
+func (sv *Service) historiesCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	sv.newSocketCommand(s, c).ReadHistories(sv.caller(s))
+	return nil
+}
+
+func (sv *Service) lobbyListCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	holdBehind(s, c)
+	go func() {
+		if err := sv.all.features.Lists.List(s, c); err != nil {
+			s.Reject(c.Id, err)
+		}
+		sv.hub.Send(func() { sv.releaseHeld(s, 1) })
+	}()
+	return nil
+}

@@ -1,0 +1,269 @@
+package session
+
+import (
+	"cmp"
+	"crypto/rand"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"sync"
+
+	"muster/actors/link"
+	"muster/actors/tracing"
+	"muster/clients/wire"
+	"muster/edge/auth"
+	"muster/edge/chat"
+	"muster/edge/conn"
+	"muster/edge/hub"
+	"muster/edge/publish"
+	"muster/edge/request"
+	"muster/edge/watch"
+)
+
+const maxGrace = 600_000 // ms
+
+// opener is a connect command in progress. The socket is paused meanwhile, so the reply is the first frame that the
+// client receives.
+type opener struct {
+	socket  *conn.Socket
+	command *wire.Command
+	expires uint64 // of the token, in Unix ms
+	span    *tracing.Span
+	waiting []*wire.Command // those that the client has sent meanwhile
+
+	started int64 // clock ms; 0 while it waits in the connectQueue
+	hasSlot bool  // in the connectQueue
+
+	// The parts of the reply.
+	attached      *link.Down
+	snapshot      watch.Snapshot // its Gather also waits for the rooms and the conversations
+	outbox        *wire.OutboxPush
+	conversations *chat.Conversations
+	mu            sync.Mutex // guards rooms
+	rooms         []*wire.RoomEnterReply
+}
+
+// Open implements [conn.Handler]. The first command of a socket must be a connect with a valid token.
+func (d *Dispatcher) Open(s *conn.Socket, c *wire.Command, bad *wire.FieldError) {
+	switch {
+	case bad != nil && strings.HasPrefix(bad.Path, "connect"):
+		s.Reject(bad.ID, wire.CodeBadRequest.Error(bad.Error(), 0))
+		s.Fail(wire.CloseDecode)
+	case bad != nil || c.GetConnect() == nil:
+		s.Fail(wire.CloseBeforeConnect)
+	default:
+		if claims, ok := d.authenticateSocket(s, c.Id, c.GetConnect().Token); ok {
+			d.Connect(s, c, &claims)
+		}
+	}
+}
+
+// Connect runs the command connect for an authenticated user. Call it once, in the socket's reading goroutine.
+func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claims) {
+	m := c.GetConnect()
+	if bad := d.checkConnect(c, claims); bad != nil {
+		switch s.Reject(c.Id, bad.Wire()); {
+		case bad.Retry != 0:
+			s.Close(conn.CloseReason{Code: wire.CloseInternal, Retry: bad.Retry})
+		case bad.Code == wire.CodePermissionDenied:
+			s.Close(conn.CloseReason{Code: wire.CloseNotPermitted})
+		default:
+			s.Fail(wire.CloseDecode)
+		}
+		return
+	}
+	if wait, ok := d.conns.Admit(m.SessionId != ""); !ok {
+		s.Reject(c.Id, wire.CodeBusy.Error("too many sessions are starting at once", wait))
+		s.Close(conn.CloseReason{Code: wire.CloseRateLimited, Retry: wait})
+		return
+	}
+	d.initSession(s, m, claims)
+	s.Pause()
+	if s.JoinUser(conn.UserKey{App: claims.App, ID: claims.User}, conn.Opening) {
+		sv, o := d.home(s), &opener{socket: s, command: c, expires: expiryOf(claims), span: d.startSpan(s, c)}
+		sv.hub.Send(func() { sv.queueConnect(o) })
+	}
+}
+
+// checkConnect adds the token's device, watches and rooms to a connect, and validates the result.
+func (d *Dispatcher) checkConnect(c *wire.Command, claims *auth.Claims) *request.Fault {
+	m := c.GetConnect()
+	m.DeviceId = cmp.Or(m.DeviceId, claims.Device)
+	from := request.Caller{App: claims.App, User: claims.User, AnyUser: d.cfg.AnyUser}
+	if bad := cmp.Or(request.Of(c).Check(from, c), request.Only(claims.Only).Check(from, c)); bad != nil {
+		return bad
+	}
+	for _, user := range append([]string{claims.User}, claims.Watch...) {
+		if bad := request.User(user, d.cfg.AnyUser); bad != nil {
+			return bad.In("token")
+		}
+	}
+	m.Watch = append(m.Watch, claims.Watch...)
+	for _, room := range claims.Rooms {
+		if !slices.ContainsFunc(m.Rooms, func(r *wire.RoomEnter) bool { return r.Room == room }) {
+			m.Rooms = append(m.Rooms, &wire.RoomEnter{Room: room})
+		}
+	}
+	switch {
+	case len(m.Rooms) > wire.MaxRooms:
+		return request.Over("connect.rooms: at most 100 rooms are allowed")
+	case claims.Guest != 0 && !d.cfg.AnyUser():
+		return request.NotUpgraded("token: guest_ms")
+	case m.Conversations && !claims.Allows("conversations", false):
+		return request.Denied("the token does not allow conversations")
+	case claims.Device != "" && !wire.OfDevice(m.DeviceId, claims.Device):
+		return request.Denied("the token is for another device")
+	case (len(m.Watch) > 0 || m.Contacts) && !claims.Allows("watch", false),
+		len(m.Rooms) > 0 && !claims.Allows("room.enter", false):
+		return request.Denied("the token does not allow watching users or entering rooms")
+	}
+	return nil
+}
+
+// initSession fills in a fresh socket's session from a connect and its token.
+func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.Claims) {
+	s.Session = conn.Session{
+		ID: m.SessionId, Device: m.DeviceId, Client: m.Client, Attempt: m.Attempt, Class: uint8(m.Class), GraceMs: -1,
+	}
+	if m.SessionId == "" {
+		var id [16]byte
+		rand.Read(id[:])
+		s.Session.ID = hex.EncodeToString(id[:])
+	}
+	if m.GraceMs != nil {
+		s.Session.GraceMs = int32(min(*m.GraceMs, maxGrace))
+	}
+	st := stateOf(s)
+	if p := m.Outbox; p != nil {
+		epoch, _ := wire.ParseEpoch(p.Epoch)
+		st.ensureExtra().outbox = &outboxReader{epoch: epoch, acked: p.Offset, sent: p.Offset}
+	}
+	if claims.Only != nil {
+		st.only = new(request.Only(claims.Only))
+	}
+	st.setCaps(claims)
+	d.setToken(s, claims)
+	d.initIdle(s, m)
+	s.Set(conn.Inactive, m.Inactive)
+	s.DetectFirstGoClient(m)
+}
+
+// attach asks the user's shard to attach the session.
+func (sv *Service) attach(o *opener) {
+	s := o.socket
+	up := &link.Up{Body: &link.Up_Attach{Attach: sv.attachMessage(s, o.command.GetConnect().SessionId != "")}}
+	sv.hub.Call(s.User.Shard, up, o.span, func(d *link.Down) {
+		switch a := d.GetAttached(); {
+		case s.Closing():
+		case d == nil:
+			why := conn.CloseReason{Code: wire.CloseCutOff, Cause: link.Cause_SILENCE, Retry: request.RetryDelay}
+			sv.rejectConnect(o, wire.CodeMoving, "the session could not be attached in time", why)
+		case a.Code != link.Code_OK:
+			why := conn.CloseReason{Code: attachFailures[a.Code]}
+			if why.Code == 0 {
+				why = conn.CloseReason{Code: wire.CloseInternal, Retry: request.RetryDelay}
+			}
+			sv.rejectConnect(o, publish.Refusal(a.Code), a.Message, why)
+		default:
+			o.attached = d
+			sv.startSession(o)
+		}
+	})
+}
+
+// attachFailures maps the refusals of an attach that are not temporary to close codes.
+var attachFailures = map[link.Code]wire.CloseCode{
+	link.Code_DEVICE_LIMIT:  wire.CloseDeviceLimit,
+	link.Code_REVOKED:       wire.CloseRevoked,
+	link.Code_STALE_ATTEMPT: wire.CloseReplaced,
+	link.Code_DENIED:        wire.CloseNotPermitted,
+}
+
+func (sv *Service) rejectConnect(o *opener, code wire.Code, message string, why conn.CloseReason) {
+	sv.removeOpener(o, code.String())
+	retry := why.Retry
+	if info, _ := code.Info(); !info.Retryable {
+		retry = 0
+	}
+	r := &wire.Reply{Id: o.command.Id, Body: &wire.Reply_Error{Error: code.Error(message, retry)}}
+	o.socket.Resume(conn.ReplyFrame(r))
+	sv.hub.Conns.Count.Refused.Add(1)
+	o.socket.Close(why)
+}
+
+// startSession marks a session as attached, and starts its rooms, conversations and watches.
+func (sv *Service) startSession(o *opener) {
+	s, m, a, snap := o.socket, o.command.GetConnect(), o.attached.GetAttached(), &o.snapshot
+	if a.Session != "" {
+		s.Session.ID = a.Session
+	}
+	sv.resumeIdle(s, a)
+	s.Set(conn.Attached, true)
+	sv.all.Count.Sessions.Add(1)
+	watch.InitHidden(s.User, a.Hidden)
+	if a.Self != nil && sv.applySelf(s.User, o.attached.Term, a.Self) && len(s.User.Sockets()) > 1 {
+		userOf(s.User).selfSum = 0 // the other devices have not seen this view
+	}
+	o.outbox = sv.acceptOutbox(s, a.Outbox)
+	snap.Socket, snap.Then = s, func() { sv.finishConnect(o) }
+	snap.Add()
+	for _, r := range m.Rooms {
+		if snap.Add(); AllowedRooms(s).Has(r.Room) {
+			sv.rooms.Enter(s, r, o.addRoom)
+		} else {
+			denied := wire.CodePermissionDenied.Error("the token is restricted to other rooms", 0)
+			o.addRoom(sv.hub, &wire.RoomEnterReply{Room: r.Room, Error: denied})
+		}
+	}
+	if m.Contacts {
+		sv.watch.WatchContacts(snap, true)
+	}
+	if m.Conversations && sv.cfg.AnyUser() {
+		o.conversations = sv.chat.FollowConversations(&snap.Gather)
+	}
+	sv.watch.WatchUsers(snap, m.Watch)
+	snap.Done(sv.hub)
+}
+
+func (o *opener) addRoom(h *hub.Hub, r *wire.RoomEnterReply) {
+	o.mu.Lock()
+	o.rooms = append(o.rooms, r)
+	o.mu.Unlock()
+	o.snapshot.Done(h)
+}
+
+// finishConnect writes the reply, then the frames that were queued meanwhile, and then runs the waiting commands.
+func (sv *Service) finishConnect(o *opener) {
+	s, a := o.socket, o.attached.GetAttached()
+	sv.removeOpener(o, "")
+	if _, ok := s.Advance(conn.Live); !ok {
+		return
+	}
+	frames := o.snapshot.Frames(func(n int, p []*wire.Presence, pending []string, done bool) *wire.Reply {
+		r := &wire.ConnectReply{Presences: p, Pending: pending, Done: done}
+		if n == 0 {
+			r.SessionId, r.Resumed, r.User, r.ExpAt = s.Session.ID, a.Resumed, s.User.Key.ID, o.expires
+			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
+			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), sv.cfg.AnyUser()
+			if a.Self != nil {
+				r.Self = selfOf(o.attached.Term, a.Self)
+			}
+			if o.outbox != nil {
+				r.Outbox, o.outbox = splitOutbox(o.outbox, maxOutboxFrame-len(r.AppendJSON(nil)))
+			}
+		}
+		return &wire.Reply{Id: o.command.Id, Body: &wire.Reply_Connect{Connect: r}}
+	})
+	s.Resume(append(frames, outboxFrames(o.outbox)...)...)
+	if a.Resumed {
+		sv.all.Count.Resumed.Add(1)
+	}
+	sv.all.Count.Opened.Add(1)
+	s.CheckTimers()
+	for _, c := range o.waiting {
+		sv.runCommand(s, c)
+	}
+}
+
+// serverTime returns the time to report to clients, in Unix ms.
+func (d *Dispatcher) serverTime() uint64 { return uint64(d.conns.ToUnix(d.conns.Now())) }

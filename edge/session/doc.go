@@ -1,0 +1,20 @@
+// Package session runs the session of each socket: it authenticates the client, attaches the session to its user's
+// shard, dispatches its commands and detaches it. It also keeps what belongs to the session itself: its token, its
+// status claims, its idle time and its position in the outbox.
+//
+// The commands of other features are listed in Service.commandTable. connect.go and end.go call those features in the
+// order that the protocol requires.
+//
+// Reading order:
+//
+//	service.go, state.go      the two halves of the package; what it keeps for each socket and user
+//	token.go                  verifying and refreshing tokens
+//	connect.go, queue.go      the command connect; pacing many connects at once
+//	commands.go               checking a command and finding its handler
+//	transport.go              commands that a core node owns, through package runner
+//	end.go                    what happens when the socket closes
+//	self.go, claims.go        the user's view of themselves; claims that end with the session
+//	idle.go                   becoming away, and returning
+//	outbox.go, publish.go     reading the user's outbox; writing to that of another user
+//	sessionless.go            single commands over HTTP
+package session

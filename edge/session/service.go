@@ -1,0 +1,191 @@
+package session
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/actors/tracing"
+	"muster/clients/wire"
+	"muster/edge/auth"
+	"muster/edge/chat"
+	"muster/edge/conn"
+	"muster/edge/hub"
+	"muster/edge/lobby"
+	"muster/edge/pass"
+	"muster/edge/request"
+	"muster/edge/request/runner"
+	"muster/edge/rooms"
+	"muster/edge/watch"
+)
+
+// Config configures a [Dispatcher]. Most fields are those of edge.Config, which documents them and supplies defaults.
+type Config struct {
+	Node         string
+	Verify       func(ctx context.Context, token string) (auth.Claims, error)
+	Passes       *pass.Office
+	AnyUser      func() bool
+	ClientRooms  bool
+	Check        runner.Moderation
+	Subscription func(token string) error
+	MaxWatches   int
+
+	PingInterval, IdleAfter, AttachTimeout time.Duration
+
+	Log    *slog.Logger
+	Tracer *tracing.Tracer
+}
+
+// Features are the features that sessions use.
+type Features struct {
+	Watch     hub.PerHub[*watch.Service]
+	Rooms     hub.PerHub[*rooms.Service]
+	Chat      hub.PerHub[*chat.Service]
+	Directory lobby.Directory
+	Lists     *lobby.Lists
+}
+
+// Dispatcher is the half of the package that runs outside the hubs, mostly in the reading goroutines of sockets. It
+// does the work that may block or needs no shared state, and passes the rest to the [Service] of the socket's home hub.
+// It implements [conn.Handler] and is safe for concurrent use.
+type Dispatcher struct {
+	Services hub.PerHub[*Service]
+	Count    Counters
+
+	cfg      Config
+	conns    *conn.Server
+	hubs     *hub.Group
+	features Features
+}
+
+// Counters are the metrics of all sessions. edge.Stats describes them.
+type Counters struct {
+	Sessions, Waiting, Opened, Resumed, BadTokens, Entries, Redelivered, Retried atomic.Int64
+}
+
+// Service runs the sessions whose users are in one hub's shards. Its methods run in the turns of that hub.
+//
+// A session's commands start in the order in which the client sent them. They wait in the opener until connect has been
+// answered, and in extra.held while an earlier command holds them back. A socket is marked as attached from the core
+// node's confirmation until endSession, and exactly the attached sockets are announced.
+type Service struct {
+	all   *Dispatcher
+	cfg   *Config
+	hub   *hub.Hub
+	watch *watch.Service
+	rooms *rooms.Service
+	chat  *chat.Service
+	joins lobby.Gate // for the rooms of this hub's shards
+
+	commands map[string]commandHandler
+	openers  map[uint64]*opener // by socket ID
+	connects connectQueue
+	span     *tracing.Span // of the command of this turn, until a handler takes it
+}
+
+// New returns the dispatcher of an edge node, with a service for each hub.
+func New(cfg Config, g *hub.Group, f Features) *Dispatcher {
+	d := &Dispatcher{cfg: cfg, conns: g.Conns, hubs: g, features: f}
+	d.Services = hub.NewPerHub(g, func(h *hub.Hub, _ hub.PerHub[*Service]) *Service {
+		sv := &Service{
+			all: d, cfg: &d.cfg, hub: h, watch: f.Watch[h.Index], rooms: f.Rooms[h.Index], chat: f.Chat[h.Index],
+			// A join may wait as long as a connect, because clients have the same timeout for both.
+			joins:   lobby.Gate{Clock: h.Now, MaxWait: maxConnectWait, Later: h.Send},
+			openers: map[uint64]*opener{},
+		}
+		sv.commands = sv.commandTable()
+		sv.watch.OnSettled(sv.retryWatch)
+		return sv
+	})
+	return d
+}
+
+// Feature returns the hooks that attach the service to its hub.
+func (sv *Service) Feature() hub.Feature {
+	return hub.Feature{
+		Receive: sv.receive, AnnounceSessions: sv.announce, Tick: sv.startConnects,
+		Observe: func(up *link.Up, d *link.Down) { sv.joins.Observe(up.GetAct(), d) },
+	}
+}
+
+func (sv *Service) receive(m *link.Down) bool {
+	switch b := m.Body.(type) {
+	case *link.Down_Self:
+		sv.pushSelf(m.Term, b.Self)
+	case *link.Down_Outbox:
+		sv.deliverOutbox(b.Outbox)
+	case *link.Down_Close:
+		sv.closeSocket(b.Close)
+	default:
+		return false
+	}
+	return true
+}
+
+// announce lists the attached sessions with their claims.
+func (sv *Service) announce(a *hub.Announcement) {
+	a.EachSocket(func(s *conn.Socket) {
+		at := sv.attachMessage(s, true)
+		at.Claims = stateOf(s).currentClaims(sv.hub.Now())
+		bytes := 128 + len(at.App) + len(at.User) + len(at.Device) + len(at.Session) + len(at.Client) + len(at.Jti) +
+			len(at.Node)
+		for _, c := range at.Claims {
+			bytes += 64 + proto.Size(c)
+		}
+		m := a.Reserve(bytes)
+		m.Sessions = append(m.Sessions, at)
+	})
+}
+
+// attachMessage describes a session to its user's shard.
+func (sv *Service) attachMessage(s *conn.Socket, resume bool) *link.Attach {
+	id, st := &s.Session, stateOf(s)
+	return &link.Attach{
+		App: s.User.Key.App, User: s.User.Key.ID, Conn: s.ID, Node: sv.cfg.Node, Resume: resume,
+		Session: id.ID, Device: id.Device, Class: uint32(id.Class), Client: id.Client, Attempt: id.Attempt,
+		GraceMs: int64(id.GraceMs), Inactive: s.Is(conn.Inactive),
+		Away: s.Is(away), ActiveAt: sv.all.lastInput(s), AwayAfterMs: sv.cfg.IdleAfter.Milliseconds(),
+		Jti: st.tokenID, Iat: st.issuedAt, GuestMs: st.guestMs(), Outbox: st.outbox().position(),
+	}
+}
+
+// home returns the service of a socket's home hub.
+func (d *Dispatcher) home(s *conn.Socket) *Service { return d.Services.Of(s.User.Shard) }
+
+// caller describes a socket's client with what may be read outside its home hub.
+func (d *Dispatcher) caller(s *conn.Socket) request.Caller {
+	return request.Caller{
+		App: s.User.Key.App, User: s.User.Key.ID, Device: s.Session.Device, Sessionless: s.Is(conn.Sessionless),
+		AnyUser: d.cfg.AnyUser, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription,
+	}
+}
+
+// caller describes a socket's client in full.
+func (sv *Service) caller(s *conn.Socket) request.Caller {
+	from := sv.all.caller(s)
+	from.Session, from.Conn, from.Invisible = s.Session.ID, s.ID, Invisible(s.User)
+	if x := stateOf(s).extra; x != nil {
+		from.Attributes = x.attributes
+	}
+	return from
+}
+
+// startSpan starts the span of a command if the user is sampled, and otherwise returns nil.
+func (d *Dispatcher) startSpan(s *conn.Socket, c *wire.Command) *tracing.Span {
+	if !d.cfg.Tracer.Samples(s.User.Key.ID) {
+		return nil
+	}
+	return d.cfg.Tracer.Command(request.Of(c).Name, s.User.Key.App, s.User.Key.ID)
+}
+
+// takeSpan returns the span of the running command. A command that was held back gets a new one.
+func (sv *Service) takeSpan(s *conn.Socket, c *wire.Command) (span *tracing.Span) {
+	if span, sv.span = sv.span, nil; span == nil {
+		span = sv.all.startSpan(s, c)
+	}
+	return span
+}

@@ -1,0 +1,108 @@
+package session
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"net"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/auth"
+	"muster/edge/conn"
+	"muster/edge/request"
+	"muster/edge/watch"
+)
+
+const (
+	sessionlessID      = 1                                               // replaces the command's own ID while it runs
+	sessionlessTimeout = publishTimeout*time.Millisecond + 5*time.Second // longer than any command takes
+)
+
+// RunSessionless runs one command for a client that has no session, and blocks until it is answered. The command gets
+// a socket of its own. That socket is never attached, so nobody sees the user come online. device may be empty.
+func (d *Dispatcher) RunSessionless(addr string, claims *auth.Claims, device string,
+	c *wire.Command) (*wire.Reply, *wire.Error) {
+	device = cmp.Or(device, claims.Device)
+	if bad := d.checkSessionless(claims, device); bad != nil {
+		return nil, bad.Wire()
+	}
+	s, busy := d.conns.NewSocket(addr)
+	if busy != nil {
+		return nil, busy
+	}
+	s.Set(conn.Sessionless, true)
+	d.initSession(s, &wire.Connect{DeviceId: device, IdleMs: new(uint64)}, claims)
+	user, id := conn.UserKey{App: claims.App, ID: claims.User}, c.Id
+	d.conns.PinUser(user)
+	events, ok := s.OpenPipe()
+	defer s.Lost(nil)
+	events.SetReadDeadline(time.Now().Add(sessionlessTimeout))
+	if c.Id = sessionlessID; ok && s.JoinUser(user, conn.Live) {
+		s.HandleCommand(c, nil)
+	}
+	r := awaitReply(events)
+	r.Id = id
+	return r, r.GetError()
+}
+
+// checkSessionless applies the checks of connect that concern the caller.
+func (d *Dispatcher) checkSessionless(claims *auth.Claims, device string) *request.Fault {
+	switch {
+	case device != "" && !wire.ValidID(device):
+		return request.Bad("device_id: must match [A-Za-z0-9._@+=-]{1,128}")
+	case claims.Device != "" && !wire.OfDevice(device, claims.Device):
+		return request.Denied("the token is for another device")
+	}
+	return request.User(claims.User, d.cfg.AnyUser).In("token")
+}
+
+// prepareSessionless asks the user's shard for what a session learns when it attaches: that its token is not revoked,
+// and which fields the user hides and so may not see of others. It rejects the command and returns false on failure.
+func (d *Dispatcher) prepareSessionless(s *conn.Socket, c *wire.Command) bool {
+	if bad := request.WithoutSession(d.caller(s), c); bad != nil {
+		s.Reject(c.Id, bad.Wire())
+		return false
+	}
+	u, st := s.User, stateOf(s)
+	bearer := &link.Bearer{User: u.Key.ID, Jti: st.tokenID, Iat: st.issuedAt, Guest: st.guestMs() != 0}
+	ask := &link.Ask{App: u.Key.App, What: &link.Ask_Bearer{Bearer: bearer}}
+	reply, _ := d.hubs.Call(context.Background(), &link.Up{Shard: u.Shard, Body: &link.Up_Ask{Ask: ask}})
+	err := request.SocketRefusal(reply)
+	if reply.GetAnswer().GetCode() == link.Code_BAD_REQUEST { // from a core node of the previous minor version
+		err = request.NotUpgraded("a command without a session").Wire()
+	}
+	if err != nil {
+		s.Reject(c.Id, err)
+		return false
+	}
+	d.home(s).hub.Send(func() {
+		if self := reply.GetAnswer().GetSelf(); !slices.ContainsFunc(u.Sockets(), attached) { // else it is known
+			watch.InitHidden(u, self.GetHidden())
+			userOf(u).invisible = self.GetInvisible()
+		}
+	})
+	return true
+}
+
+// awaitReply reads events until the command is answered, and merges the parts of the reply.
+func awaitReply(events net.Conn) *wire.Reply {
+	all, lines := new(wire.Reply), bufio.NewScanner(events)
+	lines.Buffer(nil, wire.MaxReply)
+	for lines.Scan() {
+		r := new(wire.Reply)
+		if wire.Decode(bytes.TrimPrefix(lines.Bytes(), []byte("data: ")), r) != nil || r.Id != sessionlessID {
+			continue
+		}
+		if proto.Merge(all, r); r.GetQuery() == nil || r.GetQuery().Done {
+			return all
+		}
+	}
+	unknown := wire.CodeMoving.Error("the command may or may not have been applied", request.RetryDelay)
+	return &wire.Reply{Body: &wire.Reply_Error{Error: unknown}}
+}

@@ -1,0 +1,96 @@
+package session
+
+import (
+	"sync/atomic"
+	"time"
+
+	"muster/clients/wire"
+	"muster/edge/chat"
+	"muster/edge/conn"
+	"muster/edge/request"
+	"muster/edge/rooms"
+	"muster/edge/watch"
+)
+
+// state is a socket together with the state of every feature for it, in one allocation of at most 512 bytes.
+//
+// The package's own fields are set by the reading goroutine before the home hub hears of the socket. Afterwards they
+// belong to that hub, except as noted.
+type state struct {
+	socket conn.Socket
+	watch.Watches
+	rooms.Visits
+	chat.Typing
+
+	tokenID   string
+	issuedAt  int64         // of the token, in Unix seconds
+	caps      *[]string     // what the token allows, or nil for the default; owned by the reading goroutine
+	only      *request.Only // the rooms that the token is restricted to, or nil; never changes
+	lastInput atomic.Int64  // clock ms, which may be negative; see unknownInput
+	extra     *extra
+}
+
+// extra is the state that few sessions have.
+type extra struct {
+	claims     []ownClaim
+	outbox     *outboxReader   // nil if the device does not read its user's outbox
+	guest      time.Duration   // from the token
+	attributes string          // from the token
+	held       []*wire.Command // a command that holds back later ones, followed by those
+}
+
+// NewSocket is the allocator for conn.Config.
+func NewSocket() *conn.Socket {
+	st := new(state)
+	st.socket.State = st
+	return &st.socket
+}
+
+func stateOf(s *conn.Socket) *state { return s.State.(*state) }
+
+func (st *state) ensureExtra() *extra {
+	if st.extra == nil {
+		st.extra = new(extra)
+	}
+	return st.extra
+}
+
+func (st *state) guestMs() int64 {
+	if st.extra == nil {
+		return 0
+	}
+	return st.extra.guest.Milliseconds()
+}
+
+// AllowedRooms returns the rooms that a socket's token is restricted to. It may be called from any goroutine.
+func AllowedRooms(s *conn.Socket) request.Only {
+	if only := stateOf(s).only; only != nil {
+		return *only
+	}
+	return nil
+}
+
+// userState is a user together with the state of every feature for them, in one allocation. The package's own fields
+// belong to the user's home hub.
+type userState struct {
+	user conn.User
+	watch.Watcher
+	rooms.Appearance
+
+	invisible bool
+	selfSum   uint64 // the checksum of the self view that all devices have, or 0 if some lack it
+}
+
+// NewUser is the allocator for conn.Config.
+func NewUser() *conn.User {
+	u := new(userState)
+	u.user.State = u
+	return &u.user
+}
+
+func userOf(u *conn.User) *userState { return u.State.(*userState) }
+
+// Invisible reports whether a user has made themselves invisible. Call it in the user's home hub.
+func Invisible(u *conn.User) bool { return userOf(u).invisible }
+
+func attached(s *conn.Socket) bool { return s.Is(conn.Attached) }

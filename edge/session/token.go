@@ -1,0 +1,146 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/auth"
+	"muster/edge/conn"
+	"muster/edge/pass"
+	"muster/edge/publish"
+	"muster/edge/request"
+)
+
+// verifyToken verifies a client's token or a game server's credential. No client may act as a game server's user.
+func (d *Dispatcher) verifyToken(token string) (auth.Claims, error) {
+	if pass.IsCredential(token) && d.cfg.AnyUser() {
+		return d.cfg.Passes.Verify(context.Background(), token)
+	}
+	claims, err := d.cfg.Verify(context.Background(), token)
+	if _, reserved := wire.LaunchOf(claims.User); reserved && err == nil {
+		return auth.Claims{}, &auth.Error{Reason: auth.BadClaim, Message: "token: ID reserved for game servers"}
+	}
+	return claims, err
+}
+
+// Authenticate verifies a token, which may block while keys are fetched. It logs and counts a failure, and returns the
+// error for the client at addr.
+func (d *Dispatcher) Authenticate(token, addr string) (auth.Claims, *wire.Error) {
+	claims, err := d.verifyToken(token)
+	if err == nil {
+		return claims, nil
+	}
+	d.Count.BadTokens.Add(1)
+	var why *auth.Error
+	if !errors.As(err, &why) {
+		why = &auth.Error{Reason: auth.Unavailable, Message: "the token could not be checked"}
+		d.cfg.Log.Error("edge: token check failed", "error", err)
+	}
+	level, bad := slog.LevelWarn, wire.CodeUnauthorized.Error(why.Message, 0)
+	switch why.Reason {
+	case auth.Expired: // this happens to every client
+		level, bad = slog.LevelInfo, wire.CodeTokenExpired.Error(why.Message, 0)
+	case auth.Unavailable:
+		bad = wire.CodeNotReady.Error(why.Message, time.Second)
+	}
+	d.cfg.Log.Log(context.Background(), level, "a token was rejected", "why", why.Message, "client", addr)
+	return claims, bad
+}
+
+// authenticateSocket verifies the token in a command. If that fails, it rejects the command and closes the socket.
+func (d *Dispatcher) authenticateSocket(s *conn.Socket, id uint64, token string) (auth.Claims, bool) {
+	claims, bad := d.Authenticate(token, s.Addr)
+	if bad == nil {
+		return claims, true
+	}
+	switch s.Reject(id, bad); wire.Code(bad.Code) {
+	case wire.CodeTokenExpired:
+		s.Fail(wire.CloseTokenExpired)
+	case wire.CodeNotReady:
+		s.Close(conn.CloseReason{Code: wire.CloseInternal, Cause: link.Cause_SILENCE, Retry: time.Second})
+	default:
+		s.Close(conn.CloseReason{Code: wire.CloseUnauthorized, Cause: link.Cause_REVOKED_TOKEN})
+	}
+	return claims, false
+}
+
+// setCaps stores what a token allows, in the reading goroutine.
+func (st *state) setCaps(claims *auth.Claims) {
+	if st.caps = nil; claims.Caps != nil {
+		st.caps = &claims.Caps
+	}
+}
+
+// setToken stores the rest of a token, in the home hub unless that does not know the socket yet.
+func (d *Dispatcher) setToken(s *conn.Socket, claims *auth.Claims) {
+	st, expires := stateOf(s), int64(0)
+	if st.tokenID, st.issuedAt = claims.ID, 0; !claims.Issued.IsZero() {
+		st.issuedAt = claims.Issued.Unix()
+	}
+	if claims.Guest.Milliseconds() != st.guestMs() {
+		st.ensureExtra().guest = claims.Guest
+	}
+	if claims.Attributes != nil || st.extra != nil {
+		st.ensureExtra().attributes = string(claims.Attributes)
+	}
+	if !claims.Expires.IsZero() {
+		expires = max(d.conns.FromUnix(claims.Expires.Add(auth.Leeway).UnixMilli()), 1)
+	}
+	s.SetExpiry(expires)
+}
+
+// expiryOf returns when a token expires in Unix ms, or 0 for never.
+func expiryOf(claims *auth.Claims) uint64 {
+	if claims.Expires.IsZero() {
+		return 0
+	}
+	return uint64(claims.Expires.UnixMilli())
+}
+
+// refreshCommand replaces the token of a session.
+func (d *Dispatcher) refreshCommand(s *conn.Socket, c *wire.Command) (toHub bool) {
+	claims, ok := d.authenticateSocket(s, c.Id, c.GetRefresh().Token)
+	switch only := AllowedRooms(s); {
+	case !ok:
+	case s.User.Key != conn.UserKey{App: claims.App, ID: claims.User}:
+		s.Reject(c.Id, wire.CodePermissionDenied.Error("the token is for another user", 0))
+	case claims.Device != "" && !wire.OfDevice(s.Session.Device, claims.Device):
+		s.Reject(c.Id, wire.CodePermissionDenied.Error("the token is for another device", 0))
+	case (claims.Only == nil) != (only == nil) || !slices.Equal(claims.Only, only):
+		s.Reject(c.Id, wire.CodeTokenExpired.Error("the token is restricted to different rooms; reconnect with it", 0))
+		s.Fail(wire.CloseTokenExpired) // the session's rooms and watches were allowed by the old token
+	case claims.Guest != 0 && !d.cfg.AnyUser():
+		s.Reject(c.Id, request.NotUpgraded("token: guest_ms").Wire())
+	default:
+		stateOf(s).setCaps(&claims)
+		sv := d.home(s)
+		sv.hub.Send(func() { sv.reattach(s, c.Id, &claims) })
+	}
+	return false
+}
+
+// reattach tells the user's shard about a refreshed token, so that it can revoke it.
+func (sv *Service) reattach(s *conn.Socket, id uint64, claims *auth.Claims) {
+	sv.all.setToken(s, claims)
+	s.CheckTimers()
+	up := &link.Up{Body: &link.Up_Attach{Attach: sv.attachMessage(s, true)}}
+	sv.hub.Call(s.User.Shard, up, nil, func(d *link.Down) {
+		switch a := d.GetAttached(); {
+		case d == nil:
+			s.Reject(id, wire.CodeMoving.Error("", request.RetryDelay))
+		case a.Code == link.Code_REVOKED:
+			s.Reject(id, publish.Refusal(a.Code).Error(a.Message, 0))
+			s.Close(conn.CloseReason{Code: wire.CloseRevoked, Cause: link.Cause_REVOKED_TOKEN})
+		case a.Code != link.Code_OK:
+			s.Reject(id, publish.Refusal(a.Code).Error(a.Message, request.RetryDelay))
+		default:
+			s.Send(&wire.Reply{Id: id, Body: &wire.Reply_Refresh{Refresh: &wire.RefreshReply{ExpAt: expiryOf(claims)}}})
+			sv.postOutbox(s, a.Outbox)
+		}
+	})
+}

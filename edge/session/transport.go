@@ -1,0 +1,197 @@
+package session
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/actors/tracing"
+	"muster/clients/wire"
+	"muster/edge/conn"
+	"muster/edge/hub"
+	"muster/edge/lobby"
+	"muster/edge/request"
+	"muster/edge/request/runner"
+)
+
+// socketCommand is one command of a socket while it runs. It implements runner.Transport and lobby.Session.
+//
+// It belongs to one hub at a time. It starts in the session's home hub, and returns there after Gather, Offload and
+// Enter. Send moves it to the hub of the owner's shard, so that its reply is in order with that shard's pushes.
+// Commands of one socket reach a shard in the order in which they were sent, because a command that cannot be sent
+// at once holds back the later ones.
+type socketCommand struct {
+	runner.Run
+	s       *conn.Socket
+	home    *Service
+	at      *Service // of the hub that it belongs to now
+	span    *tracing.Span
+	holding bool // later commands of the session wait for this one
+}
+
+func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketCommand {
+	x := &socketCommand{s: s, home: sv, at: sv}
+	x.Transport, x.Command = x, c
+	return x
+}
+
+// forward runs a command that a core node owns.
+func (x *socketCommand) forward() {
+	s, sv := x.s, x.home
+	if x.span = sv.takeSpan(s, x.Command); !lobby.Handles(x.Command) {
+		x.Start(sv.caller(s), &sv.cfg.Check)
+		return
+	}
+	join := &lobby.Join{Run: &x.Run, From: sv.caller(s), Only: AllowedRooms(s), Directory: sv.all.features.Directory}
+	if !s.Is(conn.Sessionless) {
+		join.Session = x
+	}
+	join.Start()
+}
+
+func (x *socketCommand) Hold() {
+	x.holding = true
+	holdBehind(x.s, x.Command)
+}
+
+// handOver runs a step after which x may belong to another hub, and then resumes the commands that x has held back.
+func (x *socketCommand) handOver(step func()) {
+	from, holding := x.at, x.holding
+	x.holding = false
+	if step(); holding {
+		from.hub.Pass(x.s.User.Shard, func() { x.home.releaseHeld(x.s, 1) })
+	}
+}
+
+func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
+	from, responses := x.at.hub, make([]*link.Down, len(queries))
+	all := &hub.Gather{Socket: x.s, Then: func() {
+		x.at = x.home
+		then(responses)
+	}}
+	for range queries {
+		all.Add()
+	}
+	for i, up := range queries {
+		h := from.Group.Hubs.Of(up.Shard)
+		from.Pass(up.Shard, func() {
+			h.Call(up.Shard, up, nil, func(d *link.Down) {
+				responses[i] = d
+				all.Done(h)
+			})
+		})
+	}
+}
+
+func (x *socketCommand) Offload(work, then func()) {
+	go func() {
+		work()
+		x.home.hub.Send(func() {
+			x.at = x.home
+			then()
+		})
+	}()
+}
+
+func (x *socketCommand) Send() {
+	from, shard := x.at.hub, x.Messages[0].Shard
+	owner := x.home.all.Services.Of(shard)
+	switch {
+	case x.Command.GetRoomJoin() != nil:
+		from.Pass(shard, func() {
+			x.at = owner
+			owner.joins.Queue(x.Messages[0].GetAct(), func(answered func()) {
+				x.handOver(func() { x.sendNow(owner, answered) })
+			})
+		})
+	case owner == x.at: // unlike Pass, this allocates nothing
+		x.handOver(func() { x.sendNow(owner, nil) })
+	default:
+		x.handOver(func() { owner.hub.Send(func() { x.sendNow(owner, nil) }) })
+	}
+}
+
+// sendNow sends the command's messages, in a turn of their shard's hub. It calls answered, if any, for each response.
+func (x *socketCommand) sendNow(sv *Service, answered func()) {
+	s, span := x.s, x.span
+	x.at = sv
+	for _, up := range x.Messages {
+		act := up.GetAct()
+		if act.GetInvisible() {
+			for _, device := range s.User.Sockets() { // as after a goodbye
+				sv.chat.StopTyping(device, "")
+			}
+		}
+		receive := func(d *link.Down) {
+			if sv.joins.Observe(act, d); answered != nil {
+				answered()
+			}
+			if x.Receive(d) {
+				sv.recordAct(s, act)
+			}
+		}
+		switch cached := sv.joins.Cached(act); {
+		case cached != nil:
+			sv.hub.CallCached(up.Shard, up, span, cached, receive)
+		case act.GetCommand() != nil && act.GetCommand().GetCast() == nil: // a move ends sooner than a client's backoff
+			sv.hub.Call(up.Shard, up, span, receive)
+		default:
+			sv.hub.CallNow(up.Shard, up, span, receive)
+		}
+	}
+}
+
+// recordAct updates the session after a successful act, so that a later announcement does not undo it. The acts that it
+// looks for all go to the user's own shard.
+func (sv *Service) recordAct(s *conn.Socket, a *link.Act) {
+	switch st := stateOf(s); {
+	case a.GetClaim() != nil:
+		st.addClaim(sv.hub.Now(), a.GetClaim())
+	case a.GetEndClaim() != "":
+		st.removeClaim(a.GetEndClaim())
+	case a.GetDevice().GetForget() && st.extra != nil:
+		st.extra.outbox = nil
+	}
+}
+
+func (*socketCommand) Refusal(d *link.Down) *wire.Error { return request.SocketRefusal(d) }
+
+func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
+	x.span.End(err.GetName())
+	x.handOver(func() {
+		switch {
+		case err != nil:
+			x.s.Reject(x.Command.Id, err)
+		case r.GetLobbyToken() != nil:
+			go x.home.all.replySigned(x.s, r)
+		default:
+			AllowedRooms(x.s).Narrow(r)
+			x.at.hub.Out.PostReply(x.s, r)
+		}
+	})
+}
+
+// replySigned signs the join token in a lobby's reply and sends it. It may block while the key is fetched.
+func (d *Dispatcher) replySigned(s *conn.Socket, r *wire.Reply) {
+	r = proto.CloneOf(r) // its body belongs to the link message
+	if err := d.cfg.Passes.Sign(context.Background(), s.User.Key.App, r.GetLobbyToken()); err != nil {
+		s.Reject(r.Id, wire.CodeNotReady.Error(err.Error(), request.RetryDelay))
+		return
+	}
+	s.Reply(r)
+}
+
+func (x *socketCommand) Ended() bool { return x.s.Closing() }
+
+func (x *socketCommand) Push(p *wire.Push) { x.s.Push(p) }
+
+func (x *socketCommand) Enter(room string, then func(*wire.Error)) {
+	x.at.hub.Pass(x.s.User.Shard, func() {
+		if x.at = x.home; x.Ended() {
+			x.span.End(hub.SocketEnded)
+		} else {
+			x.home.rooms.EnsureEntered(x.s, room, then)
+		}
+	})
+}
