@@ -24,17 +24,41 @@ type rule struct {
 
 var rules = map[string]rule{
 	"actors/match": {
-		module:     []string{"actors/core", "actors/chat", "actors/lobby", "clients/wire"},
+		module:     []string{"actors/core", "actors/kernel", "actors/lobby/seating", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/directory": {
 		module:     []string{"actors/core", "actors/directory", "actors/link", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
-	".":                {},
-	"actors/core":      {thirdParty: []string{"google.golang.org/protobuf"}},
-	"actors/lobby":     {module: []string{"actors/core", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
-	"actors/chat":      {module: []string{"actors/core", "actors/directory/query", "actors/lobby", "clients/wire"}, thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"}},
+	".":           {},
+	"actors/core": {thirdParty: []string{"google.golang.org/protobuf"}},
+	"actors/kernel": {
+		module:     []string{"actors/core", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
+	"actors/notify": {
+		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
+	"actors/chat": {
+		module:     []string{"actors/core", "actors/kernel", "actors/chat", "actors/notify", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"},
+	},
+	"actors/conversations": {
+		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
+	"actors/lobby/seating": {
+		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"},
+	},
+	"actors/lobby": {
+		module: []string{
+			"actors/core", "actors/kernel", "actors/chat", "actors/lobby", "actors/directory/query", "clients/wire",
+		},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	"actors/presence":  {module: []string{"actors/core", "node/config", "clients/wire"}},
 	"actors/occupancy": {module: []string{"actors/core"}},
 	"actors/link": {
@@ -42,14 +66,20 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/cespare/xxhash"},
 	},
 	"actors": {
-		module:     []string{"actors", "clients/wire"},
-		thirdParty: []string{"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream", "google.golang.org/protobuf", "github.com/cespare/xxhash"},
+		module: []string{"actors", "clients/wire"},
+		thirdParty: []string{
+			"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",
+			"google.golang.org/protobuf", "github.com/cespare/xxhash",
+		},
 	},
 	"actors/tracing": {
 		module:     []string{"actors/link"},
 		thirdParty: []string{"go.opentelemetry.io/otel", "github.com/cespare/xxhash"},
 	},
-	"actors/actorstest": {module: []string{"actors/core", "actors/link", "actors/row"}, thirdParty: []string{"google.golang.org/protobuf"}},
+	"actors/actorstest": {
+		module:     []string{"actors/core", "actors/kernel", "clients/wire", "actors/link", "actors/row"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	"actors/row": {
 		module:     []string{"actors/core", "actors/presence", "clients/wire", "persistence/packed"},
 		thirdParty: []string{"google.golang.org/protobuf"},
@@ -71,15 +101,21 @@ var rules = map[string]rule{
 	"cluster/injected":  {},
 	"node/nonblock":     {},
 	"cluster/stream": {
-		module:     []string{"cluster", "node/nonblock"},
-		thirdParty: []string{"google.golang.org/grpc", "google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb", "golang.org/x/time/rate"},
+		module: []string{"cluster", "node/nonblock"},
+		thirdParty: []string{
+			"google.golang.org/grpc", "google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb",
+			"golang.org/x/time/rate",
+		},
 	},
 	"cluster/meta": {
 		module:     []string{"cluster", "persistence"},
 		thirdParty: []string{"google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb", "github.com/cespare/xxhash"},
 	},
 	"lab/release/dist": { // of a module that the product does not depend on
-		thirdParty: []string{"github.com/google/go-containerregistry", "github.com/goreleaser/nfpm/v2", "golang.org/x/crypto/x509roots/fallback"},
+		thirdParty: []string{
+			"github.com/google/go-containerregistry", "github.com/goreleaser/nfpm/v2",
+			"golang.org/x/crypto/x509roots/fallback",
+		},
 	},
 	"edge/hooks": {
 		module:     []string{"actors/link"},
@@ -98,7 +134,9 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/prometheus/client_golang", "golang.org/x/sync", "golang.org/x/time/rate"},
 	},
 	"edge/request": {
-		module:     []string{"actors/directory/query", "actors/link", "actors/presence", "clients/wire", "edge/publish", "node/config"},
+		module: []string{
+			"actors/directory/query", "actors/link", "actors/presence", "clients/wire", "edge/publish", "node/config",
+		},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},
 	"edge/request/runner": {module: []string{"actors/link", "clients/wire", "edge/hooks", "edge/request"}},
@@ -150,15 +188,21 @@ var rules = map[string]rule{
 	"docs/examples": {module: []string{"clients/go/backend"}},
 	// Only node wires edge and core.
 	"node": {
-		module:     []string{"node", "edge", "actors", "cluster", "persistence", "clients/wire"},
-		thirdParty: []string{"github.com/danielgtaylor/huma", "github.com/prometheus/client_golang", "github.com/prometheus/procfs", "go.opentelemetry.io/otel"},
+		module: []string{"node", "edge", "actors", "cluster", "persistence", "clients/wire"},
+		thirdParty: []string{
+			"github.com/danielgtaylor/huma", "github.com/prometheus/client_golang", "github.com/prometheus/procfs",
+			"go.opentelemetry.io/otel",
+		},
 	},
 	"node/durable": {
 		module:     []string{"actors", "cluster", "persistence"},
 		thirdParty: []string{"github.com/cockroachdb/pebble/v2/vfs"},
 	},
 	"node/usage": {
-		module:     []string{"actors/chat", "actors/link", "actors/row", "clients/wire", "cluster/stream", "persistence"},
+		module: []string{
+			"actors/chat", "actors/kernel", "actors/link", "actors/row", "clients/wire", "cluster/stream",
+			"persistence",
+		},
 		thirdParty: []string{"github.com/prometheus/client_golang"},
 	},
 	"node/members": {
@@ -166,7 +210,9 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"lab": {
-		module:     []string{"lab", "node", "actors", "cluster", "persistence", "clients", "edge/auth", "edge/webpush/pushtest"},
+		module: []string{
+			"lab", "node", "actors", "cluster", "persistence", "clients", "edge/auth", "edge/webpush/pushtest",
+		},
 		thirdParty: []string{""},
 	},
 	"lab/testkit": {
@@ -238,7 +284,8 @@ func sourceFiles(t *testing.T, f func(file string)) {
 		if err != nil {
 			return err
 		}
-		if d.IsDir() && (strings.HasPrefix(d.Name(), ".") && file != "." || d.Name() == "node_modules" || d.Name() == "testdata") {
+		if d.IsDir() &&
+			(strings.HasPrefix(d.Name(), ".") && file != "." || d.Name() == "node_modules" || d.Name() == "testdata") {
 			return filepath.SkipDir
 		}
 		if strings.HasSuffix(file, ".go") && !strings.HasSuffix(file, "_test.go") {
@@ -310,16 +357,17 @@ func refuse(dir, imp string, r rule) string {
 }
 
 func pure(dir string) bool {
-	return slices.Contains([]string{
-		"actors/core", "actors/presence", "actors/occupancy", "actors/chat", "actors/lobby", "actors/directory",
-		"actors/directory/query", "actors/match", "edge/request",
-	}, dir)
+	return allowed(dir, []string{
+		"actors/core", "actors/kernel", "actors/presence", "actors/occupancy", "actors/chat", "actors/conversations",
+		"actors/notify", "actors/lobby", "actors/directory", "actors/match",
+	}) || dir == "edge/request"
 }
 
 // What a pure core may not import. time stands for its types alone: see TestCoresArePure.
 var impure = map[string]bool{
 	"os": true, "io": true, "net": true, "net/http": true, "log": true, "log/slog": true, "context": true,
-	"math/rand": true, "math/rand/v2": true, "crypto/rand": true, "sync": true, "sync/atomic": true, "runtime": true, "unsafe": true,
+	"math/rand": true, "math/rand/v2": true, "crypto/rand": true, "sync": true, "sync/atomic": true, "runtime": true,
+	"unsafe": true,
 }
 
 // TestCoresArePure refuses goroutines, channels and reading the clock in the cores.

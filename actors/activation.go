@@ -6,9 +6,9 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/lobby"
 	"muster/actors/occupancy"
 	"muster/actors/presence"
 	"muster/actors/tracing"
@@ -109,7 +109,7 @@ type effects struct {
 	narrowed bool             // anybody may not be admitted to the room any more, …
 	lowered  []string         // … or just these
 	launch   *wire.RoomState  // of a lobby that asks for a game server
-	listing  *chat.Listing
+	listing  *lobby.Listing
 }
 
 // crash is what an activation panics with.

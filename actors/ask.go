@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/notify"
 	"muster/actors/presence"
 )
 
@@ -33,7 +33,7 @@ type Explained struct {
 	Watchers   presence.Watchers     `json:"watchers"`
 	Watcher    string                `json:"watcher,omitempty"`
 	Sees       []presence.Verdict    `json:"watcher_sees,omitempty"`
-	Pushes     []chat.Explained      `json:"pushes,omitempty"` // the last decisions
+	Pushes     []notify.Explained    `json:"pushes,omitempty"` // the last decisions
 }
 
 // ask answers a read of the HTTP API.
@@ -153,8 +153,10 @@ func (s *shardActor) askCounts(app string) map[string]uint64 {
 	if app != "" {
 		return out
 	}
-	for name, v := range map[string]uint64{"sessions": c.Sessions, "detached": c.Detached, "rows": c.Rows, "entries": c.Entries,
-		"storm": bit(c.Storm), "settling": bit(c.Settling), "activations": uint64(len(s.users)), "rooms": uint64(len(s.rooms))} {
+	for name, v := range map[string]uint64{"sessions": c.Sessions, "detached": c.Detached, "rows": c.Rows,
+		"entries": c.Entries,
+		"storm":   bit(c.Storm), "settling": bit(c.Settling), "activations": uint64(len(s.users)),
+		"rooms": uint64(len(s.rooms))} {
 		out[name] = v
 	}
 	return out
@@ -183,7 +185,7 @@ func (s *shardActor) askExplain(e presence.Edge, answer *link.Answer, k presence
 	if by != "" {
 		x.Watcher, x.Sees = by, s.core.Verdicts(k, presence.Watcher{User: by})
 	}
-	x.Watchers, x.Pushes = s.core.Watchers(k), chat.Decisions(ownRows{s, pusherOf(k)})
+	x.Watchers, x.Pushes = s.core.Watchers(k), notify.Decisions(ownRows{s, pusherOf(k)})
 	x.InFlight, x.Generation = len(s.inFlight), s.generation
 	if q := s.commitQueues[core.Actor{Key: k}]; q != nil {
 		x.Waiting = len(q.results)
@@ -210,7 +212,9 @@ func (s *shardActor) askUser(e presence.Edge, answer *link.Answer, k presence.Ke
 }
 
 // askContacts answers with a page of a user's relations.
-func (s *shardActor) askContacts(e presence.Edge, answer *link.Answer, k presence.Key, p *link.ContactsPage, now time.Time) {
+func (s *shardActor) askContacts(
+	e presence.Edge, answer *link.Answer, k presence.Key, p *link.ContactsPage, now time.Time,
+) {
 	limit := min(max(int(p.GetLimit()), 1), maxPage)
 	s.withUser(e, k, now, answer, func(u *presence.User) {
 		var rows []presence.RelationRow
@@ -267,7 +271,9 @@ func outboxState(records []presence.Record) *OutboxState {
 			maps.DeleteFunc(entries, func(offset uint64, _ int) bool { return r.From <= offset && offset <= r.To })
 		case presence.DeviceSet:
 			s.Devices = slices.DeleteFunc(s.Devices, func(d DeviceState) bool { return d.Device == r.Device })
-			s.Devices = append(s.Devices, DeviceState{Device: r.Device, Offset: r.Offset, Provider: r.Provider, Push: r.Token != "", Seen: day(r.Seen)})
+			s.Devices = append(s.Devices, DeviceState{
+				Device: r.Device, Offset: r.Offset, Provider: r.Provider, Push: r.Token != "", Seen: day(r.Seen),
+			})
 		case presence.DeviceGone:
 			s.Devices = slices.DeleteFunc(s.Devices, func(d DeviceState) bool { return d.Device == r.Device })
 		case presence.CursorSet:
@@ -296,7 +302,9 @@ func day(n uint32) string { return time.Unix(int64(n)*86400, 0).UTC().Format(tim
 
 // withUser completes an answer with what is known of a user: behind what its activation has emitted, or from what
 // is stored if it has none.
-func (s *shardActor) withUser(e presence.Edge, k presence.Key, now time.Time, answer *link.Answer, rest func(*presence.User)) {
+func (s *shardActor) withUser(
+	e presence.Edge, k presence.Key, now time.Time, answer *link.Answer, rest func(*presence.User),
+) {
 	if !s.holds(k, link.KindUser) {
 		answer.Code, answer.Message = link.Code_BAD_REQUEST, "no such user in this shard"
 		s.answer(e, answer)

@@ -7,7 +7,9 @@ import (
 
 	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
 	"muster/actors/row"
 )
 
@@ -15,8 +17,8 @@ import (
 // wakes them without being asked.
 
 // lobbyOf is the lobby of an activation; nil if it is none.
-func lobbyOf(a *activation) *chat.Room {
-	if r, ok := a.own().Actor.(*chat.Room); ok && r.IsLobby() {
+func lobbyOf(a *activation) *lobby.Room {
+	if r, ok := a.own().Actor.(*lobby.Room); ok && r.IsLobby() {
 		return r
 	}
 	return nil
@@ -44,22 +46,22 @@ func (s *shardActor) stir(k core.Key, now time.Time) {
 		return
 	}
 	if l := lobbyOf(a); l != nil {
-		l.Stir()
+		l.MarkDirty()
 	}
 	a.setDeadline()
 }
 
 // prepareLobby shows a room what it must know if it is a lobby, or becomes one. What was due goes before the input.
-func (a *activation) prepareLobby(ctx actor.Context, now time.Time, in *chat.Input) {
+func (a *activation) prepareLobby(ctx actor.Context, now time.Time, in *kernel.Input) {
 	s, l := a.out.actor, lobbyOf(a)
-	if l == nil && (a.kind() != chat.RoomKind || in.Wire.GetSend() != nil) {
+	if l == nil && (a.kind() != chat.RoomKind || in.Command.GetSend() != nil) {
 		return
 	}
-	if l != nil && !in.Due && l.Behind(now) && !s.full {
-		a.stepOwn(ctx, now, &ownInput{in: chat.Input{Due: true}})
+	if l != nil && !in.Timer && l.NeedsTimer(now) && !s.full {
+		a.stepOwn(ctx, now, &ownInput{in: kernel.Input{Timer: true}})
 	}
 	here := s.rooms[a.key]
-	in.World = lobby.World{
+	kernel.EnvOf[lobby.Env](in).World = seating.World{
 		Name: a.key.App + " " + a.key.User, Hook: s.node.cfg.Launch != nil,
 		Term: s.term, Opened: s.opening.UnixMilli(), Outage: s.outage.Milliseconds(),
 		Here: func(user string) bool { return here != nil && here.room().IsConnected(user) },
@@ -71,7 +73,7 @@ func (a *activation) prepareLobby(ctx actor.Context, now time.Time, in *chat.Inp
 func (s *shardActor) markTime() {
 	if s.seq == s.marked {
 		for _, a := range s.own {
-			if l := lobbyOf(a); l != nil && l.Timed() {
+			if l := lobbyOf(a); l != nil && l.HasNearTimer() {
 				s.obsolete = append(s.obsolete, row.Awake(core.Key{}, false)) // which changes no row
 				s.marked++
 				return

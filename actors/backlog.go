@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
 )
 
@@ -48,7 +48,7 @@ func (s *shardActor) stepBacklog(now time.Time) {
 		if b.removals = slices.Delete(b.removals, 0, 1); r.transfer != nil {
 			s.takeTransfer(r.transfer, now) // like a retry, it is ignored if the transfer is done
 		} else {
-			s.tellOwn(r.room, &chat.Input{Due: true}, nil, now)
+			s.tellOwn(r.room, &kernel.Input{Timer: true}, nil, now)
 		}
 	}
 	if len(b.removals) > 0 {

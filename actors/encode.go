@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/presence"
 	"muster/actors/row"
 )
@@ -149,7 +149,7 @@ func (s *shardActor) expire(now time.Time) {
 		switch done++; {
 		case a.Kind != "":
 			first := len(s.inFlight)
-			s.tellOwn(a, &chat.Input{Due: true}, nil, now)
+			s.tellOwn(a, &kernel.Input{Timer: true}, nil, now)
 			for _, p := range s.inFlight[min(first, len(s.inFlight)):] {
 				swept += int(p.size)
 			}

@@ -9,10 +9,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/directory"
+	"muster/actors/kernel"
 	"muster/actors/link"
+	"muster/actors/lobby"
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/clients/wire"
@@ -26,8 +27,8 @@ func (s *shardActor) askFind(e core.Edge, a *link.Ask, now time.Time) {
 	case *link.Find_Try:
 		s.askTry(h, core.Key{App: a.App, User: find.User}, w.Try, now)
 	case *link.Find_Code:
-		code := core.Actor{Kind: chat.CodeKind, Key: core.Key{App: a.App, User: w.Code}}
-		s.answerRoom(h, chat.CodeOf(ownRows{s, code}), "no lobby has this code")
+		code := core.Actor{Kind: lobby.CodeKind, Key: core.Key{App: a.App, User: w.Code}}
+		s.answerRoom(h, lobby.CodeOwner(ownRows{s, code}), "no lobby has this code")
 	case *link.Find_Friend:
 		s.askFriend(h, core.Key{App: a.App, User: w.Friend}, now)
 	default:
@@ -138,7 +139,8 @@ func (s *shardActor) repin(h heldFind, at core.Row, pin *directory.Pin, now time
 		App: h.ask.App, User: find.User, Join: join, Refused: pin.Refused,
 		Preview: func(room string) (*wire.ListedLobby, directory.Refusal) {
 			defaults := wire.DefaultsOf(s.node.cfg.RoomDefaults, join.Quick.Kind)
-			row, r := chat.Preview(now, room, chat.Making(room, join.Quick, find.GetQuick().Backend, defaults))
+			row, r := lobby.Preview(now, room,
+				lobby.NewQuickCreate(room, join.Quick, find.GetQuick().Backend, defaults))
 			return row, directory.Refusal{Code: r.Code, Message: r.Message}
 		},
 	})
@@ -154,10 +156,11 @@ func (s *shardActor) repin(h heldFind, at core.Row, pin *directory.Pin, now time
 
 // asSeeker prepares a join that has found its lobby. It has the rights of its user, even if the application has sent
 // it, and a quick-join makes the lobby if it is the first to come.
-func (s *shardActor) asSeeker(a *activation, in *chat.Input) {
-	join := in.Wire.GetRoomJoin()
-	if join.GetQuick().GetCreate() != nil && a.own().Actor.(*chat.Room).Unmade() {
-		a.PostUserMessage(&ownInput{in: *chat.Making(join.Room, join.Quick, in.Backend, in.Defaults)})
+func (s *shardActor) asSeeker(a *activation, in *kernel.Input) {
+	join := in.Command.GetRoomJoin()
+	if join.GetQuick().GetCreate() != nil && a.own().Actor.(*lobby.Room).Unused() {
+		defaults := wire.DefaultsOf(s.node.cfg.RoomDefaults, wire.KindOf(a.key.User))
+		a.PostUserMessage(&ownInput{in: *lobby.NewQuickCreate(join.Room, join.Quick, in.Backend, defaults)})
 	}
 	in.Backend = in.Backend && !join.Seeks()
 }

@@ -7,6 +7,7 @@ import (
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/lobby"
 	"muster/actors/occupancy"
 	"muster/clients/wire"
 )
@@ -16,7 +17,7 @@ type follows map[core.Key]*followed
 
 type followed struct {
 	edges []core.Edge
-	state *chat.Room // as it is stored, while it has no activation; nil: not read yet
+	state *lobby.Room // as it is stored, while it has no activation; nil: not read yet
 }
 
 func (f follows) add(k core.Key, e core.Edge) {
@@ -90,17 +91,17 @@ func roomOf(k core.Key) core.Actor { return core.Actor{Kind: chat.RoomKind, Key:
 func (s *shardActor) rowsOf(room core.Key) ownRows { return ownRows{s, roomOf(room)} }
 
 // lastingRoom is a room to be looked at: its activation's if it has one. Being followed makes none.
-func (s *shardActor) lastingRoom(k core.Key) *chat.Room {
+func (s *shardActor) lastingRoom(k core.Key) *lobby.Room {
 	rows := s.rowsOf(k)
 	if a := s.own[rows.of]; a != nil {
-		return a.own().Actor.(*chat.Room)
+		return a.own().Actor.(*lobby.Room)
 	}
 	f := s.follows[k]
 	if f == nil {
 		f = &followed{}
 	}
 	if f.state == nil {
-		f.state = chat.Restore(k.User, rows, s.generation)
+		f.state = lobby.Restore(k.User, rows, s.generation)
 	}
 	return f.state
 }

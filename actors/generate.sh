@@ -5,4 +5,4 @@ cd "$(dirname "$0")/.."
 bin=$(mktemp -d)
 trap 'rm -rf "$bin"' EXIT
 go build -o "$bin/protoc-gen-go" google.golang.org/protobuf/cmd/protoc-gen-go
-protoc --plugin="$bin/protoc-gen-go" --go_out=. --go_opt=module=muster actors/*/*.proto
+protoc --plugin="$bin/protoc-gen-go" --go_out=. --go_opt=module=muster $(find actors -name "*.proto" | sort)

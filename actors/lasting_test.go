@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/actors/chat"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/row"
@@ -80,7 +81,7 @@ func TestSilentRoomIsTrimmed(t *testing.T) {
 			}))
 		}
 		own := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
-		entries := row.OwnRange(own, core.Row{Kind: chat.OfEntry}, core.Row{Kind: chat.OfEntry, Offset: 1 << 40})
+		entries := row.OwnRange(own, core.Row{Kind: schema.OfEntry}, core.Row{Kind: schema.OfEntry, Offset: 1 << 40})
 		if pass(30 * time.Minute); d.count(entries) != 501 {
 			t.Errorf("%d entries after half an hour", d.count(entries))
 		}

@@ -7,10 +7,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/directory"
 	"muster/actors/link"
+	"muster/actors/lobby"
 	"muster/actors/row"
 	"muster/clients/wire"
 )
@@ -34,7 +34,7 @@ func indexOf(directory uint32) core.Actor {
 func indexRow(id string) core.Row { return core.Row{Kind: 'l', ID: id} }
 
 // listedWrites adds a lobby's row of the index to what its step writes, if that has changed.
-func listedWrites(w []Write, k core.Key, l *chat.Listing) []Write {
+func listedWrites(w []Write, k core.Key, l *lobby.Listing) []Write {
 	if l == nil {
 		return w
 	}
@@ -45,12 +45,12 @@ func listedWrites(w []Write, k core.Key, l *chat.Listing) []Write {
 	return row.Puts(w, indexOf(link.ListShard(k.App, wire.KindOf(k.User))), []core.Put{put})
 }
 
-func listing(k core.Key, l *chat.Listing) *link.Listing {
+func listing(k core.Key, l *lobby.Listing) *link.Listing {
 	return &link.Listing{App: k.App, Room: k.User, Row: l.Row, Seated: l.Seated}
 }
 
 // announceListing tells the directory of a change that is committed.
-func (s *shardActor) announceListing(k core.Key, l *chat.Listing) {
+func (s *shardActor) announceListing(k core.Key, l *lobby.Listing) {
 	if l == nil {
 		return
 	}
@@ -81,8 +81,8 @@ func (s *shardActor) readIndex(directory uint32) (all []*link.Listing) {
 	index := ownRows{s, indexOf(directory)}
 	index.Each(indexRow(""), indexRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
 		cut := strings.LastIndexByte(at.ID, '/')
-		k, l := core.Key{App: at.ID[:cut], User: at.ID[cut+1:]}, &chat.Listing{Row: &wire.ListedLobby{}}
-		if s.commitQueues[roomOf(k)] == nil && !chat.Listed(s.rowsOf(k)) {
+		k, l := core.Key{App: at.ID[:cut], User: at.ID[cut+1:]}, &lobby.Listing{Row: &wire.ListedLobby{}}
+		if s.commitQueues[roomOf(k)] == nil && !lobby.IsListed(s.rowsOf(k)) {
 			s.node.stats.ListedWithoutLobby.Add(1)
 			return true
 		}

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/link"
+	"muster/actors/lobby"
 	"muster/actors/row"
 	"muster/clients/wire"
 )
@@ -72,7 +72,7 @@ func TestLobbiesLeaveNothing(t *testing.T) {
 		if n, timers := stats.Own.Load(), d.count(row.ExpiredBy(1<<50)); n != 0 || timers != 0 {
 			t.Errorf("%d actors and %d timers are left", n, timers)
 		}
-		if n := stats.Lobbies[chat.LobbyForgotten].Load(); n != lobbies {
+		if n := stats.Lobbies[lobby.Forgotten].Load(); n != lobbies {
 			t.Errorf("%d are counted as forgotten", n)
 		}
 	})
@@ -90,7 +90,7 @@ func TestSweepsKeepUp(t *testing.T) {
 				made++
 			}
 		}
-		forgotten := &c.node.stats.Lobbies[chat.LobbyForgotten]
+		forgotten := &c.node.stats.Lobbies[lobby.Forgotten]
 		for forgotten.Load() == 0 {
 			pass(time.Second)
 		}

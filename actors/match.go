@@ -5,9 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
+	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
 	"muster/actors/match"
 	"muster/actors/presence"
 	"muster/clients/wire"
@@ -15,15 +17,15 @@ import (
 
 // What the shard does for the cores of package match.
 
-func seatsOf(k core.Key) core.Actor { return core.Actor{Kind: chat.SeatsKind, Key: k} }
+func seatsOf(k core.Key) core.Actor { return core.Actor{Kind: seating.SeatsKind, Key: k} }
 
 // matchKind is the kind of actor that answers a command of package match; "": it is none of them.
 func matchKind(c *wire.Command) string {
 	switch wire.SpecOf(c.Name()).GetOwner() {
 	case wire.CommandSpec_SEATS:
-		return chat.SeatsKind
+		return seating.SeatsKind
 	case wire.CommandSpec_QUEUE:
-		return chat.QueueKind
+		return seating.QueueKind
 	}
 	return ""
 }
@@ -35,16 +37,16 @@ func (s *shardActor) askParty(answer *link.Answer, app string, p *link.Party) {
 		answer.Code, answer.Message = link.Code_BAD_REQUEST, "no such room in this shard"
 		return
 	}
-	all, r := chat.Party(k.User, ownRows{s, roomOf(k)}, &chat.Input{User: p.User, Backend: p.Backend})
+	all, r := lobby.PartyMembers(k.User, ownRows{s, roomOf(k)}, kernel.Caller{User: p.User, Backend: p.Backend})
 	answer.Code, answer.Message = link.Code(r.Code), r.Message
-	answer.Party = list(all, func(to *link.Companion, c *chat.Companion) {
+	answer.Party = list(all, func(to *link.Companion, c *seating.Companion) {
 		to.User, to.Attributes = c.User, c.Attributes
 	})
 }
 
-func companions(act *link.Act) (all []chat.Companion) {
+func companions(act *link.Act) (all []seating.Companion) {
 	for _, c := range act.GetParty() {
-		all = append(all, chat.Companion{User: c.User, Attributes: c.Attributes})
+		all = append(all, seating.Companion{User: c.User, Attributes: c.Attributes})
 	}
 	return all
 }
@@ -52,7 +54,7 @@ func companions(act *link.Act) (all []chat.Companion) {
 // forgetSeats has the seats and tickets of a user who is erased go.
 func (s *shardActor) forgetSeats(p *proposal, k core.Key, now time.Time) {
 	if match.Holds(ownRows{s, seatsOf(k)}) {
-		s.proposeTold(p, listOf(k), seatsOf(k), &chat.Told{What: &chat.Told_Erased{Erased: true}}, now)
+		s.proposeTold(p, listOf(k), seatsOf(k), &seating.Message{What: &seating.Message_Erased{Erased: true}}, now)
 	}
 }
 

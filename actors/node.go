@@ -13,8 +13,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/eventstream"
 
-	"muster/actors/chat"
 	"muster/actors/link"
+	"muster/actors/lobby"
 	"muster/actors/match"
 	"muster/actors/occupancy"
 	"muster/actors/presence"
@@ -61,15 +61,16 @@ type Config struct {
 	// Route carries a message to Routed of the node that leads a shard. It must not block. An error or silence
 	// is answered by sending it again. Default: such a message waits until the shard opens here.
 	Route func(shard uint32, m *link.Up) error
-	// Alive are the edges that gossip holds alive now: a shard that opens waits for their announcements. all is false while
-	// there may be others that gossip has not told of yet. It is
-	// asked from any goroutine and must not call the node. Default: those with a link.
+	// Alive are the edges that gossip holds alive now: a shard that opens waits for their announcements. all is false
+	// while there may be others that gossip has not told of yet. It is asked from any goroutine and must not call the
+	// node. Default: those with a link.
 	Alive func() (edges []presence.Edge, all bool)
 	// Others are the storm guard's counts, see Counts, summed over all other cores. Default: there are none.
 	Others func() (sessions, lost uint64)
 	// Audit is called for every published entry before its sender is told. It must not block.
 	Audit func(shard uint32, term, index uint64, clientID string)
-	// Records is the version in which rows are written, row.Version or, during an upgrade, the one before. Default: row.Version.
+	// Records is the version in which rows are written, row.Version or, during an upgrade, the one before. Default:
+	// row.Version.
 	Records func() uint8
 	// Graph asks for the contacts of users of an application that keeps its own graph. done may be called from
 	// any goroutine, once. nil: contacts are kept here.
@@ -159,7 +160,10 @@ func New(cfg Config) (*Node, error) {
 	if cfg.EventsKept < time.Hour || cfg.EventsKept > 30*24*time.Hour {
 		return nil, fmt.Errorf("actors: event retention is %v, must be from 1h to 720h", cfg.EventsKept)
 	}
-	n := &Node{cfg: cfg, store: cfg.Store, names: presence.NewNames(&sync.Mutex{}), links: map[presence.Edge]*edgeLink{}, gone: map[presence.Edge]time.Time{}}
+	n := &Node{
+		cfg: cfg, store: cfg.Store, names: presence.NewNames(&sync.Mutex{}), links: map[presence.Edge]*edgeLink{},
+		gone: map[presence.Edge]time.Time{},
+	}
 	n.downlinks.Store(&map[presence.Edge]link.Downlink{})
 	return n, nil
 }
@@ -265,7 +269,7 @@ type Stats struct {
 	Users, Rooms atomic.Int64  // gauges: resident activations
 	Own          atomic.Int64  // of rooms that last, and lists of conversations
 
-	Lobbies [chat.Counts]atomic.Uint64
+	Lobbies [lobby.NumCounters]atomic.Uint64
 
 	Proposals   atomic.Uint64 // taken by the store
 	Refused     atomic.Uint64 // not taken: another leader, too many, no room
@@ -285,8 +289,9 @@ type Stats struct {
 
 	Tickets [len(TicketChanges)]atomic.Uint64
 
-	ReadBackIn    [len(ReadBackBuckets) + 1]atomic.Uint64 // passivated users read back and activated, by how long it took
-	ReadBackNanos atomic.Uint64                           // sum of it
+	// Passivated users read back and activated, by how long it took.
+	ReadBackIn    [len(ReadBackBuckets) + 1]atomic.Uint64
+	ReadBackNanos atomic.Uint64 // sum of it
 }
 
 // ReadBackBuckets are the upper bounds of Stats.ReadBackIn, in seconds; the last one has none.

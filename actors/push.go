@@ -1,15 +1,16 @@
 package actors
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors/chat"
+	"muster/actors/conversations"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
+	"muster/actors/notify"
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/clients/wire"
@@ -20,10 +21,10 @@ import (
 // pushes reports that push is on, and that no node would refuse what it tells. Rooms that last need not ask.
 func (n *Node) pushes() bool { return n.cfg.Push && (n.cfg.Upgraded == nil || n.cfg.Upgraded()) }
 
-func pusherOf(k core.Key) core.Actor { return core.Actor{Kind: chat.PusherKind, Key: k} }
+func pusherOf(k core.Key) core.Actor { return core.Actor{Kind: notify.NotifierKind, Key: k} }
 
 // reach is a user as its pusher must know it; nil while it is being erased.
-func (s *shardActor) reach(k core.Key, now time.Time) *chat.Reach {
+func (s *shardActor) reach(k core.Key, now time.Time) *notify.Reach {
 	for r := range s.uncommittedRecords(k) {
 		if isErased(r) {
 			return nil
@@ -31,41 +32,29 @@ func (s *shardActor) reach(k core.Key, now time.Time) *chat.Reach {
 	}
 	u, ms := s.lookAt(k, now), now.UnixMilli()
 	o := u.Unacked(ms)
-	return &chat.Reach{
+	return &notify.Reach{
 		Unknown: s.core.Settling(), ActiveUntil: u.ActiveUntil(), DND: u.DND(ms), Devices: u.PushDevices(ms),
-		List: ownRows{s, listOf(k)}, Reading: o.Reading,
-		Outbox: &chat.Unread{
+		Reading: o.Reading,
+		Conversation: func(room string) *wire.ConversationSettings {
+			return conversations.Find(ownRows{s, listOf(k)}, room)
+		},
+		Outbox: &notify.Unread{
 			Epoch: o.Epoch, Read: o.Acked, Count: o.Count, Last: teaser(o.Last), Urgent: teaser(o.Critical),
 		},
 	}
 }
 
-func teaser(e *presence.Entry) *chat.Teaser {
+func teaser(e *presence.Entry) *notify.Teaser {
 	if e == nil {
 		return nil
 	}
-	return &chat.Teaser{
+	return &notify.Teaser{
 		Offset: e.Offset, From: e.Sender, Class: presence.Urgencies[e.Class], ClientId: e.ClientID,
 		Expires: toMs(e.Until),
 	}
 }
 
-// proposePushes stores events with the decision that has made them: each is there once.
-func (s *shardActor) proposePushes(p *proposal, k core.Key, pushes []*wire.PushEvent, now time.Time) {
-	if !s.node.cfg.Push { // what was under way when it was switched off
-		return
-	}
-	for _, e := range pushes {
-		what := wire.EventPushRequest
-		if e.Reason != "" {
-			what = wire.EventPushCancel
-		}
-		data, _ := json.Marshal(e)
-		s.proposeEvent(p, k, presence.Event{Type: what, At: now, JSON: string(data)})
-	}
-}
-
-var lookAtOutbox = &chat.Told{What: &chat.Told_Outbox{Outbox: true}}
+var lookAtOutbox = &notify.Message{What: &notify.Message_Outbox{Outbox: true}}
 
 // tellEntry has a pusher look at the outbox when an entry is stored. It is a transfer, to outlive this leader.
 func (s *shardActor) tellEntry(p *proposal, k core.Key, now time.Time) {
@@ -76,17 +65,17 @@ func (s *shardActor) tellEntry(p *proposal, k core.Key, now time.Time) {
 }
 
 func (s *shardActor) tellToken(p *proposal, k core.Key, r presence.TokenHeld, now time.Time) {
-	token := core.Actor{Kind: chat.TokenKind, Key: core.Key{App: k.App, User: r.Key}}
-	s.proposeTold(p, core.Actor{Key: k}, token, &chat.Told{What: &chat.Told_Holds{Holds: r.Since}}, now)
+	token := core.Actor{Kind: notify.TokenKind, Key: core.Key{App: k.App, User: r.Key}}
+	s.proposeTold(p, core.Actor{Key: k}, token, &notify.Message{What: &notify.Message_Holds{Holds: r.Since}}, now)
 }
 
 // wakePusher tells a pusher what a step of its user means for it. active is ActiveUntil before that.
 func (s *shardActor) wakePusher(a *activation, active int64, records []presence.Record, now time.Time) {
 	switch rows := (ownRows{s, pusherOf(a.key)}); {
-	case a.user().ActiveUntil() < active && chat.Alarm(rows) != 0:
-		s.tellOwn(rows.of, &chat.Input{Due: true}, nil, now)
-	case slices.ContainsFunc(records, emptiesOutbox) && rows.Get(chat.NoteRow(wire.OutboxKey), &chat.Note{}):
-		s.tellOwn(rows.of, &chat.Input{Told: lookAtOutbox}, nil, now)
+	case a.user().ActiveUntil() < active && notify.Alarm(rows) != 0:
+		s.tellOwn(rows.of, &kernel.Input{Timer: true}, nil, now)
+	case slices.ContainsFunc(records, emptiesOutbox) && rows.Get(notify.NoteRow(wire.OutboxKey), &notify.Note{}):
+		s.tellOwn(rows.of, &kernel.Input{Message: lookAtOutbox}, nil, now)
 	}
 }
 
@@ -102,14 +91,14 @@ func emptiesOutbox(r presence.Record) bool {
 
 // forgetPushes removes the rows of the pusher of a user who is erased.
 func (s *shardActor) forgetPushes(p *proposal, k core.Key) {
-	of, head := pusherOf(k), &chat.PusherHead{}
-	if (ownRows{s, of}).Get(core.Row{Kind: chat.OfHead}, head) {
+	of, head := pusherOf(k), &notify.Head{}
+	if (ownRows{s, of}).Get(core.Row{Kind: kernel.OfHead}, head) {
 		p.writes = append(p.writes, Write{Key: row.ExpiryKey(head.Alarm, of)},
-			row.OwnRange(of, core.Row{Kind: chat.OfHead}, chat.NoteRow("\xff")).Delete())
+			row.OwnRange(of, core.Row{Kind: kernel.OfHead}, notify.NoteRow("\xff")).Delete())
 	}
 }
 
-func (s *shardActor) proposeTold(p *proposal, from, to core.Actor, what *chat.Told, now time.Time) {
+func (s *shardActor) proposeTold(p *proposal, from, to core.Actor, what proto.Message, now time.Time) {
 	told, _ := proto.Marshal(what)
 	s.proposeTransfer(p, row.StoredTransfer{From: from, To: to, At: now, Told: told})
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/actors/chat"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/presence"
 )
@@ -42,8 +42,11 @@ func (s *shardActor) canRefuse(t *transfer, now time.Time) bool {
 func (s *shardActor) giveOutcome(t *transfer, limit bool, now time.Time) {
 	a := t.held
 	if limit && t.stored.From.Kind != "" {
-		s.tellOwn(t.stored.From, &chat.Input{Refused: &chat.Tell{To: t.stored.To, What: toldOf(t.stored.Told)}}, nil,
-			now)
+		rejected := &kernel.Message{To: t.stored.To}
+		if kind := ownKinds[t.stored.From.Kind]; kind != nil {
+			rejected.Body = kind.DecodeMessage(t.stored.Told)
+		}
+		s.tellOwn(t.stored.From, &kernel.Input{Rejected: rejected}, nil, now)
 		if limit = false; a != nil {
 			r := a.reply.GetActed()
 			r.Code, r.Refused = link.Code_LIMIT, append(r.Refused, t.stored.To.User)

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors/chat"
+	"muster/actors/chat/history"
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -26,7 +26,7 @@ func (s *shardActor) proposeRoomEvents(p *proposal, room core.Key, said []*wire.
 		return
 	}
 	for _, m := range said {
-		if what := chat.EventType(m); what != "" {
+		if what := history.EventType(m); what != "" {
 			s.proposeEvent(p, room, presence.Event{
 				Type: what, At: unixMs(int64(m.At)), JSON: strconv.FormatUint(m.Offset, 10),
 			})
@@ -41,7 +41,7 @@ func (n *Node) withEntry(shard uint32, e *link.Event) error {
 		return nil
 	}
 	rows := &storedRows{store: n.store, shard: shard, of: roomOf(core.Key{App: e.App, User: e.User})}
-	m := chat.Event(&wire.RoomMessage{Room: e.User, Offset: offset, At: uint64(e.At)}, rows)
+	m := history.Event(&wire.RoomMessage{Room: e.User, Offset: offset, At: uint64(e.At)}, rows)
 	e.Room, e.Offset, e.User, e.Json = m.Room, offset, m.From, string(m.AppendJSON(nil))
 	return rows.err
 }

@@ -8,6 +8,9 @@ import (
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
+	"muster/actors/notify"
 	"muster/actors/presence"
 	"muster/actors/row"
 )
@@ -54,12 +57,15 @@ const (
 // urgent reports that a join or a match waits for a transfer. Others are sent again by the sweep.
 func (t *transfer) urgent() bool {
 	return slices.ContainsFunc([]string{t.stored.From.Kind, t.stored.To.Kind}, func(kind string) bool {
-		return kind == chat.SeatsKind || kind == chat.QueueKind || kind == chat.CodeKind
+		return kind == seating.SeatsKind || kind == seating.QueueKind || kind == lobby.CodeKind
 	})
 }
 
 func newTransfers() transfers {
-	return transfers{open: map[uint64]*transfer{}, lines: map[pair][]*transfer{}, floors: map[uint32]row.Floor{}, heard: map[uint32]row.Floor{}}
+	return transfers{
+		open: map[uint64]*transfer{}, lines: map[pair][]*transfer{}, floors: map[uint32]row.Floor{},
+		heard: map[uint32]row.Floor{},
+	}
 }
 
 func (t *transfer) pair() pair {
@@ -282,9 +288,14 @@ func transferOut(source uint32, generation uint64, t *transfer, floor uint64) *l
 	case presence.BlockedBy:
 		m.What = &link.Transfer_BlockedBy{BlockedBy: w.On}
 	case presence.NotifyWhen:
-		m.What = &link.Transfer_NotifyWhen{NotifyWhen: &link.NotifyWhen{User: w.User, TtlMs: w.TTL.Milliseconds(), End: w.End, Hidden: uint32(w.Hidden)}}
+		m.What = &link.Transfer_NotifyWhen{
+			NotifyWhen: &link.NotifyWhen{
+				User: w.User, TtlMs: w.TTL.Milliseconds(), End: w.End, Hidden: uint32(w.Hidden),
+			},
+		}
 	case presence.Publish:
-		m.What = &link.Transfer_Publish{Publish: &link.Publish{Type: uint32(w.Type), Sender: w.Sender, Id: w.ID[:], ClientId: w.ClientID, Body: w.Body,
+		m.What = &link.Transfer_Publish{Publish: &link.Publish{Type: uint32(w.Type), Sender: w.Sender, Id: w.ID[:],
+			ClientId: w.ClientID, Body: w.Body,
 			Class: uint32(w.Class), TtlMs: w.TTL.Milliseconds(), Collapse: w.Collapse, AnyDevice: w.AnyDevice}}
 	case presence.Erased:
 		m.What = &link.Transfer_Erased{Erased: true}
@@ -296,7 +307,9 @@ func transferOut(source uint32, generation uint64, t *transfer, floor uint64) *l
 
 // transferInput is a transfer as an input; nil if it says nothing.
 func transferInput(t *link.Transfer, generation uint64) presence.Input {
-	in := presence.TransferIn{Source: t.GetSource(), Generation: generation, Seq: t.GetSeq(), From: t.GetFrom(), At: unixMs(t.GetAt())}
+	in := presence.TransferIn{
+		Source: t.GetSource(), Generation: generation, Seq: t.GetSeq(), From: t.GetFrom(), At: unixMs(t.GetAt()),
+	}
 	switch w := t.GetWhat().(type) {
 	case *link.Transfer_Contact:
 		in.What = presence.Handshake{Stanza: enum[presence.ContactStanza](w.Contact), Serial: t.GetSerial()}
@@ -314,14 +327,16 @@ func transferInput(t *link.Transfer, generation uint64) presence.Input {
 	case *link.Transfer_Erased:
 		in.What = presence.Erased{}
 	case *link.Transfer_Told:
-		if lobby, says := toldOf(w.Told).GetWhat().(*chat.Told_Joinable); says {
-			in.What = presence.Joinable{On: lobby.Joinable}
+		fromLobby, _ := lobby.Codes.DecodeMessage(w.Told).(*seating.Message)
+		if m, says := fromLobby.GetWhat().(*seating.Message_Joinable); says {
+			in.What = presence.Joinable{On: m.Joinable}
 			break
 		}
-		if t.GetKind() != "" || t.GetFromKind() != chat.TokenKind {
+		if t.GetKind() != "" || t.GetFromKind() != notify.TokenKind {
 			return nil
 		}
-		in.What = presence.TokenTaken{Since: toldOf(w.Told).GetHolds()}
+		fromToken, _ := notify.Tokens.DecodeMessage(w.Told).(*notify.Message)
+		in.What = presence.TokenTaken{Since: fromToken.GetHolds()}
 	default:
 		return nil
 	}

@@ -6,6 +6,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/conversations"
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -44,7 +46,7 @@ func (s *shardActor) askConsent(answer *link.Answer, app string, c *link.Consent
 			s.wantGraph(k, now)
 			answer.Code, answer.Message = link.Code_BUSY, "still fetching contacts from the backend"
 		}
-		if !lets || chat.Full(ownRows{s, listOf(k)}) {
+		if !lets || conversations.IsFull(ownRows{s, listOf(k)}) {
 			answer.Unwilling = append(answer.Unwilling, user)
 		}
 	}
@@ -63,8 +65,8 @@ func listOf(k core.Key) core.Actor { return core.Actor{Kind: chat.ListKind, Key:
 // tellBlock tells the room that a user shares with another, if there is one, whether the user has blocked that one.
 func (s *shardActor) tellBlock(p *proposal, k core.Key, other string, on bool, now time.Time) {
 	room := wire.DirectRoom(k.User, other)
-	if (ownRows{s, listOf(k)}).Get(core.Row{Kind: chat.OfKept, ID: room}, &chat.Kept{}) {
-		s.tellRoom(p, k, room, &chat.Told{What: &chat.Told_Blocks{Blocks: on}}, now)
+	if conversations.Find(ownRows{s, listOf(k)}, room) != nil {
+		s.tellRoom(p, k, room, &schema.Message{What: &schema.Message_Blocks{Blocks: on}}, now)
 	}
 }
 
@@ -72,11 +74,13 @@ func (s *shardActor) tellBlock(p *proposal, k core.Key, other string, on bool, n
 // and removes its list of conversations.
 func (s *shardActor) forgetRooms(p *proposal, k core.Key, messages bool, now time.Time) {
 	list := listOf(k)
-	for _, kind := range []byte{chat.OfKept, chat.OfLeft, chat.OfLater} {
+	for _, kind := range []byte{conversations.OfConversation, conversations.OfLeft, conversations.OfScheduled} {
 		from, to, some := core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}, false
 		ownRows{s, list}.Each(from, to, func(at core.Row, _ func(proto.Message)) bool {
-			if kind != chat.OfLater {
-				s.tellRoom(p, k, at.ID, &chat.Told{What: &chat.Told_Erased{Erased: true}, Bodies: messages}, now)
+			if kind != conversations.OfScheduled {
+				s.tellRoom(p, k, at.ID, &schema.Message{
+					What: &schema.Message_Erased{Erased: true}, Bodies: messages,
+				}, now)
 			}
 			some = true
 			return true
@@ -87,6 +91,6 @@ func (s *shardActor) forgetRooms(p *proposal, k core.Key, messages bool, now tim
 	}
 }
 
-func (s *shardActor) tellRoom(p *proposal, k core.Key, room string, what *chat.Told, now time.Time) {
+func (s *shardActor) tellRoom(p *proposal, k core.Key, room string, what *schema.Message, now time.Time) {
 	s.proposeTold(p, listOf(k), roomOf(core.Key{App: k.App, User: room}), what, now)
 }

@@ -3,14 +3,11 @@ package actors
 import (
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
 )
 
-// Inputs that an actor cannot answer before another one has: see chat.Output.Wait.
-
-// claimant is a lobby or a queue. Of many commands that wait there, an answer to a claim concerns few.
-type claimant interface{ Pends(*chat.Input) bool }
+// Inputs that an actor cannot answer before another one has: see kernel.Output.Wait.
 
 // waitingInput is an input that its actor wants again when it has been told something.
 type waitingInput struct {
@@ -23,11 +20,11 @@ func (s *shardActor) resume(a *activation) {
 	list := s.waiting[a.name()]
 	delete(s.waiting, a.name())
 	for _, w := range list {
-		if c, ok := a.own().Actor.(claimant); ok && c.Pends(&w.in) {
+		if c, ok := a.own().Actor.(kernel.Waiter); ok && c.StillWaits(&w.in) {
 			s.waiting[a.name()] = append(s.waiting[a.name()], w)
 			continue
 		}
-		w.in.Waited = true
+		w.in.Resumed = true
 		a.PostUserMessage(w.ownInput)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/actors/chat"
+	"muster/actors/lobby"
 	"muster/clients/wire"
 )
 
@@ -71,7 +71,7 @@ func TestEdgeRemembersFull(t *testing.T) {
 		now := func(c *client, command string, want string, asked uint64) {
 			t.Helper()
 			has(t, asJSON(c.reply(c.send(commandOf(t, command)))), want)
-			if n := w.node.Stats().Lobbies[chat.LobbyFull].Load(); n != asked {
+			if n := w.node.Stats().Lobbies[lobby.RejectedFull].Load(); n != asked {
 				t.Errorf("the lobby itself has refused %d, want %d", n, asked)
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/row"
@@ -100,8 +101,8 @@ func (k *talk) take(p *talker, f *wire.Reply) {
 }
 
 // stored is the head of a room as it is committed.
-func (k *talk) stored(room string) *chat.Head {
-	head, of := &chat.Head{}, core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
+func (k *talk) stored(room string) *schema.Head {
+	head, of := &schema.Head{}, core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
 	v, _, _ := k.cores[0].Get(link.ShardOf(app, link.KindRoom, room), row.OwnKey(of, core.Row{}))
 	if err := row.DecodeOwn(v, head); err != nil {
 		k.t.Fatal(err)

@@ -4,21 +4,21 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"muster/actors"
-	"muster/actors/chat"
+	"muster/actors/lobby"
 )
 
 // registerLobbies shows what happens in the lobbies of a core.
 func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
-	counter := func(c chat.Count, name, help string, labels prometheus.Labels) {
+	counter := func(c lobby.Counter, name, help string, labels prometheus.Labels) {
 		opts := prometheus.CounterOpts{Name: "muster_" + name + "_total", Help: help, ConstLabels: labels}
 		r.MustRegister(prometheus.NewCounterFunc(opts, func() float64 { return float64(stats.Lobbies[c].Load()) }))
 	}
-	counter(chat.LobbyMade, "lobbies_made", "Lobbies created.", nil)
-	counter(chat.LobbyEnded, "lobbies_ended", "Lobbies ended.", nil)
-	counter(chat.LobbyForgotten, "lobbies_forgotten",
+	counter(lobby.Created, "lobbies_made", "Lobbies created.", nil)
+	counter(lobby.Ended, "lobbies_ended", "Lobbies ended.", nil)
+	counter(lobby.Forgotten, "lobbies_forgotten",
 		"Ended lobbies whose stored data has been fully deleted. Excludes conversations.", nil)
-	counter(chat.LobbyFull, "lobby_full", "Commands rejected because a lobby had too few free seats.", nil)
-	counter(chat.LobbyBusy, "lobby_busy", "Joins rejected because too many were waiting for one lobby.", nil)
+	counter(lobby.RejectedFull, "lobby_full", "Commands rejected because a lobby had too few free seats.", nil)
+	counter(lobby.RejectedBusy, "lobby_busy", "Joins rejected because too many were waiting for one lobby.", nil)
 	for i, change := range actors.TicketChanges {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "muster_tickets_total", Help: "Matchmaking tickets that were queued, matched or ended, with the " +
@@ -26,12 +26,12 @@ func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
 			ConstLabels: prometheus.Labels{"change": change},
 		}, func() float64 { return float64(stats.Tickets[i].Load()) }))
 	}
-	counter(chat.LobbyGame, "lobby_games", "Games started.", nil)
-	counter(chat.LobbyLaunchFailed, "lobby_launches_failed", "Launches that got no game server.", nil)
-	counter(chat.LobbyServerGone, "lobby_servers_gone", "Games and launches that lost their game server.", nil)
-	for c, invariant := range map[chat.Count]string{
-		chat.BrokenCapacity: "capacity", chat.BrokenMembers: "members", chat.BrokenOwners: "owners",
-		chat.BrokenGroup: "group",
+	counter(lobby.GameStarted, "lobby_games", "Games started.", nil)
+	counter(lobby.LaunchFailed, "lobby_launches_failed", "Launches that got no game server.", nil)
+	counter(lobby.ServerGone, "lobby_servers_gone", "Games and launches that lost their game server.", nil)
+	for c, invariant := range map[lobby.Counter]string{
+		lobby.BrokenCapacity: "capacity", lobby.BrokenMembers: "members", lobby.BrokenOwners: "owners",
+		lobby.BrokenGroup: "group",
 	} {
 		counter(c, "lobby_broken", "Changes that left a lobby in an invalid state. Should always be 0.",
 			prometheus.Labels{"invariant": invariant})

@@ -1,23 +1,23 @@
 package chat
 
 import (
-	"muster/actors/core"
+	"muster/actors/chat/schema"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// cast shows something to those who are there. Whoever may write may do that.
-func (s *step) cast(m *wire.Cast) Reply {
-	by := s.member(s.in.User)
-	if !s.writes(by) {
-		return s.unknown()
+func init() {
+	Register((*wire.Command).GetCast, Command[*wire.Cast]{
+		Access: Participants, Rules: []Rule{CanSend}, Handle: handleCast,
+	})
+}
+
+// handleCast publishes transient data to the room's occupants. It stores nothing.
+func handleCast(s *Step, me *schema.Member, m *wire.Cast) kernel.Reply {
+	blocked, known := s.isBlocked(me)
+	if s.Out.Wait = !known; known && !blocked {
+		cast := &wire.CastPush{Room: s.room.id, From: s.In.User, Key: m.Key, To: m.To, Body: m.Body}
+		s.publish(&wire.Push{Cast: []*wire.CastPush{cast}})
 	}
-	if refused := s.mayWrite(by); refused.Code != core.OK {
-		return refused
-	}
-	blocked, wait := s.unheard(by)
-	if s.out.Wait = wait; !wait && !blocked {
-		cast := &wire.CastPush{Room: s.id, From: s.in.User, Key: m.Key, To: m.To, Body: m.Body}
-		s.out.Cast = &wire.Push{Cast: []*wire.CastPush{cast}}
-	}
-	return Reply{}
+	return kernel.Reply{}
 }

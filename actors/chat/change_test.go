@@ -4,17 +4,19 @@ import (
 	"testing"
 	"time"
 
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-func (w *world) edit(user, id string, offset uint64, body string) Output {
+func (w *world) edit(user, id string, offset uint64, body string) kernel.Output {
 	return w.ask(user, &wire.Command{
 		Method: &wire.Command_Edit{Edit: &wire.Edit{ClientId: id, Offset: offset, Body: body}},
 	})
 }
 
-func (w *world) delete(user string, offset uint64) Output {
+func (w *world) delete(user string, offset uint64) kernel.Output {
 	return w.ask(user, &wire.Command{Method: &wire.Command_Delete{Delete: &wire.Delete{Offset: offset}}})
 }
 
@@ -25,15 +27,16 @@ func TestEditAndDelete(t *testing.T) {
 	w.send("bob", "1", `"one"`)
 	w.send("bob", "2", `"two"`)
 	first := w.edit("bob", "3", 2, `"ONE"`)
-	if m := first.Said[0]; m.Edits != 2 || m.Body != `"ONE"` || m.Offset != 4 || m.Count != 2 || m.EditedAt != m.At {
+	if m := entries(first)[0]; m.Edits != 2 || m.Body != `"ONE"` || m.Offset != 4 || m.Count != 2 ||
+		m.EditedAt != m.At {
 		t.Errorf("those who are there are told %v", m)
 	}
-	if again := w.edit("bob", "3", 2, `"ONE"`); len(again.Puts) != 0 || again.Reply.Wire.GetEdit().GetOffset() != 4 {
+	if again := w.edit("bob", "3", 2, `"ONE"`); len(again.Writes) != 0 || again.Reply.Body.GetEdit().GetOffset() != 4 {
 		t.Errorf("the same edit again: %v", again)
 	}
 	w.now = w.now.Add(time.Second)
 	w.delete("ann", 3)
-	if again := w.delete("bob", 3); len(again.Puts) != 0 || again.Reply.Wire.GetDelete().GetOffset() != 5 {
+	if again := w.delete("bob", 3); len(again.Writes) != 0 || again.Reply.Body.GetDelete().GetOffset() != 5 {
 		t.Errorf("deleted again: %v", again)
 	}
 	all := w.history("eve", &wire.History{})
@@ -50,7 +53,7 @@ func TestEditAndDelete(t *testing.T) {
 		after[1].Edits != 3 {
 		t.Errorf("after 3: %v", after)
 	}
-	if r := w.send("bob", "4", `"three"`); r.Wire.GetSend().GetOffset() != 6 ||
+	if r := w.send("bob", "4", `"three"`); r.Body.GetSend().GetOffset() != 6 ||
 		w.history("eve", &wire.History{}).Messages[5].Count != 3 {
 		t.Error("what was deleted is not counted")
 	}
@@ -62,11 +65,15 @@ func TestEditOfTheBlocked(t *testing.T) {
 	w.create("bob")
 	w.send("bob", "1", `"one"`)
 	w.rows.Put([]core.Put{
-		{Row: memberRow("ann"), Value: &Member{Role: uint32(Ordinary), Other: "bob", Asked: true, Blocks: true}},
-		{Row: memberRow("bob"), Value: &Member{Role: uint32(Ordinary), Other: "ann", Asked: true}},
+		{
+			Row: schema.MemberRow("ann"), Value: &schema.Member{
+				Role: schema.Ordinary, Peer: "bob", BlocksKnown: true, Blocks: true,
+			},
+		},
+		{Row: schema.MemberRow("bob"), Value: &schema.Member{Role: schema.Ordinary, Peer: "ann", BlocksKnown: true}},
 	})
-	if out := w.edit("bob", "2", 2, `"two"`); out.Reply.Code != core.OK || out.Said[0].Body != "" ||
-		out.Alone.Messages[0].Body != `"two"` {
+	if out := w.edit("bob", "2", 2, `"two"`); out.Reply.Code != core.OK || entries(out)[0].Body != "" ||
+		pushTo("bob", out).Messages[0].Body != `"two"` {
 		t.Errorf("%v", out)
 	}
 	for user, edited := range map[string]string{"ann": "", "bob": `"two"`} {
@@ -101,11 +108,11 @@ func TestWhoChangesMessages(t *testing.T) {
 	} {
 		w.now = w.now.Add(time.Second)
 		if out := w.edit(c.user, "3", c.offset, `"three"`); out.Reply.Code != c.edit ||
-			out.Reply.Code != core.OK && len(out.Puts) != 0 {
+			out.Reply.Code != core.OK && len(out.Writes) != 0 {
 			t.Errorf("%s edits %d: %v", c.user, c.offset, out.Reply)
 		}
 		if out := w.delete(c.user, c.offset); out.Reply.Code != c.delete ||
-			out.Reply.Code != core.OK && len(out.Puts) != 0 {
+			out.Reply.Code != core.OK && len(out.Writes) != 0 {
 			t.Errorf("%s deletes %d: %v", c.user, c.offset, out.Reply)
 		}
 	}

@@ -1,76 +1,66 @@
 package chat
 
 import (
+	"cmp"
 	"strings"
 
-	"muster/actors/core"
+	"muster/actors/chat/schema"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// Rooms of two. Who has blocked the other must not notice what that one writes, and that one must not notice that it is
-// blocked. So a room of two asks both users when it is made, and hears of later blocks.
+// In a direct room, a user must not see messages from a peer whom they have blocked, and the peer must not notice the
+// block. The room therefore asks both conversation lists about blocks when it opens, and is notified of later changes.
 
-// two reports that a room is one that two users have for themselves. Its id follows from theirs.
-func (r *Room) two() bool { return strings.HasPrefix(r.id, wire.DirectKind+":") }
+// isDirect reports whether the room is the direct room of two users. Its ID is derived from theirs.
+func (r *Room) isDirect() bool { return strings.HasPrefix(r.id, wire.DirectKind+":") }
 
-// fixed is the refusal of all that would change who belongs to a room of two.
-func fixed() Reply { return refuse(core.Denied, "not allowed in a direct room") }
-
-// pair makes the room of the caller and another user, or makes it whole again after one of them was erased. The
-// message waits for what their lists say.
-func (s *step) pair(other string) Reply {
-	if s.in.Waited {
-		return tooMany()
+// missingPeer returns the recipient of the current send command if their direct room must be opened first, or "".
+func (s *Step) missingPeer(me *schema.Member) string {
+	if s.head.Members >= 2 {
+		return ""
 	}
-	if !s.made() {
-		s.begin(nil)
+	return cmp.Or(s.In.Command.GetSend().User, me.Peer)
+}
+
+// openDirectRoom creates the caller's direct room with a peer, or adds a user again who was erased. The command waits
+// for the answers of both conversation lists.
+func (s *Step) openDirectRoom(peer string) kernel.Reply {
+	if s.In.Resumed { // one of the lists has rejected the room
+		return RejectFullList()
 	}
-	for _, two := range [][2]string{{s.in.User, other}, {other, s.in.User}} {
-		m := s.member(two[0])
-		m.Other, m.Asked = two[1], false
-		if m.role() != NoRole {
-			s.put(memberRow(two[0]), m)
-			s.tellList(two[0], m)
+	users := []string{s.In.User, peer}
+	if r := s.CheckAdmission(users); !r.OK() {
+		return r
+	}
+	if !s.room.Exists() {
+		s.initialize(nil)
+	}
+	for i, user := range users {
+		m := s.Member(user)
+		if m.Peer, m.BlocksKnown = users[1-i], false; m.IsMember() {
+			s.Write(schema.MemberRow(user), m)
+			s.updateList(user, m)
 		}
 	}
-	s.log(s.become([]string{s.in.User, other}, Ordinary, 0))
-	s.out.Wait = true
-	return Reply{}
+	s.LogMembers(s.SetRole(users, schema.Ordinary, 0))
+	s.Out.Wait = true
+	return kernel.Reply{}
 }
 
-// unheard is whoever has blocked the author of a message; wait: that is not known yet.
-func (s *step) unheard(by *Member) (blocked, wait bool) {
-	if by.Other == "" {
-		return false, false
+// isBlocked reports whether the caller's peer has blocked them, and whether the room knows that yet.
+func (s *Step) isBlocked(me *schema.Member) (blocked, known bool) {
+	if me.Peer == "" {
+		return false, true
 	}
-	other := s.member(by.Other)
-	return other.Blocks, !other.Asked && other.role() != NoRole
+	peer := s.Member(me.Peer)
+	return peer.Blocks, peer.BlocksKnown || !peer.IsMember()
 }
 
-// hide writes an entry that nobody but its author sees. It counts for nobody.
-func (s *step) hide(m *wire.RoomMessage, by *Member) {
-	at, last := s.head.At, s.head.Last
-	s.add(m, by).Only = s.in.User
-	s.head.At, s.head.Last = at, last
-	s.out.Said[len(s.out.Said)-1] = blank(m)
-	s.out.Alone = &wire.Push{Messages: []*wire.RoomMessage{m}}
-}
-
-// blank is an entry as those see it who are not to know what it is.
-func blank(m *wire.RoomMessage) *wire.RoomMessage {
-	return &wire.RoomMessage{Room: m.Room, Offset: m.Offset, At: m.At, Count: m.Count}
-}
-
-// hidden reports that an entry is for its author alone, who is not the caller.
-func (s *step) hidden(e *Entry) bool { return e.Only != "" && e.Only != s.in.User && s.in.User != "" }
-
-// blocks notes whether a member wants to hear the other one.
-func (s *step) blocks(user string, on bool) Reply {
-	m := s.member(user)
-	if m.role() == NoRole {
-		return Reply{Code: core.OK}
+// recordBlock stores whether a member has blocked their peer.
+func (s *Step) recordBlock(user string, blocks bool) {
+	if m := s.Member(user); m.IsMember() {
+		m.Blocks, m.BlocksKnown = blocks, true
+		s.Write(schema.MemberRow(user), m)
 	}
-	m.Blocks, m.Asked = on, true
-	s.put(memberRow(user), m)
-	return Reply{}
 }

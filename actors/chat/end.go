@@ -6,118 +6,129 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// A room that has ended keeps its head alone, so that nobody makes another one under its id while what was sent to it
-// may still come.
-const takenFor = idAge + time.Hour
+// reservedFor is how long an ended room keeps its head. Nobody can reuse its ID while commands for it may still arrive.
+const reservedFor = kernel.MaxIDAge + time.Hour
 
-// end ends the room, for good. Who asks again finds it ended.
-func (s *step) end() Reply {
-	me := s.member(s.in.User)
-	done := Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomEnd{RoomEnd: &wire.Empty{}}}}
-	switch {
-	case s.head.Ended != 0:
-		return done
-	case !s.made() || !s.may(me, Ordinary):
-		return s.unknown()
-	case s.two():
-		return fixed()
-	case !s.may(me, Owner):
-		return refuse(core.Denied, "only the owner can end a room")
-	}
-	s.close()
-	return done
-}
+// singleRows are the rows of which a room has at most one, apart from its head. They are deleted when it ends.
+var singleRows = []core.Row{schema.SettingsRow(), schema.DocumentRow(), schema.ReceiptsRow()}
 
-// close ends a room that was made.
-func (s *step) close() {
-	brief := s.head.Brief
-	s.countLobby(LobbyEnded)
-	s.out.Said = append(s.out.Said, &wire.RoomMessage{
-		Room: s.id, Offset: s.head.Offset + 1, From: s.in.User, At: uint64(s.now), Count: s.head.Count, Ended: true,
+func init() {
+	// An ended room no longer knows its members, so it confirms the end to anyone who retries.
+	Register((*wire.Command).GetRoomEnd, Command[*wire.RoomEnd]{
+		Access: func(s *Step, me *schema.Member) bool { return s.head.EndedAt != 0 || Members(s, me) },
+		Rules: []Rule{
+			whileExists(NotDirect), whileExists(RequireRole(schema.Owner, "only the owner can end a room")),
+		},
+		Handle: handleEnd,
 	})
-	for _, g := range s.head.Growing {
-		s.put(tailRow(g.Offset), nil)
-	}
-	if l := s.seats(); l != nil {
-		s.breakMatch()
-		s.out.Puts = append(s.out.Puts, l.End()...)
-		s.out.Awake = new(false)
-	}
-	s.empty()
-	s.head.Ended, s.head.Brief, s.out.Narrowed = s.now, brief, true
-	s.put(settingsRow(), nil)
-	s.put(documentRow(), nil)
-	s.put(marksRow(), nil)
-	s.dropAll(entryRow(0), entryRow(math.MaxUint64))
-	s.dropAll(keysRow(0, 0), keysRow(math.MaxUint64, 0))
-	if brief {
-		s.dropAll(idsAt(0), idsAt(s.now+2*idAhead.Milliseconds()))
-	}
-	s.letGo()
 }
 
-// fewRows is up to how many are removed one by one: each range that was removed slows the reads of a whole store.
-const fewRows = 256
+func whileExists(rule Rule) Rule {
+	return func(s *Step, me *schema.Member) kernel.Reply {
+		if !s.room.Exists() {
+			return kernel.Reply{}
+		}
+		return rule(s, me)
+	}
+}
 
-// dropAll is dropRange for rows that may be few.
-func (s *step) dropAll(from, through core.Row) {
+func handleEnd(s *Step, _ *schema.Member, _ *wire.RoomEnd) kernel.Reply {
+	if s.room.Exists() {
+		s.End()
+	}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomEnd{RoomEnd: &wire.Empty{}}}}
+}
+
+// End ends the room, which must exist, and deletes its log. The final entry is published but not stored.
+func (s *Step) End() {
+	h := s.head
+	s.Effects.Entries = append(s.Effects.Entries, &wire.RoomMessage{
+		Room: s.room.id, Offset: h.Offset + 1, From: s.In.User, At: uint64(s.Now), Count: h.Count, Ended: true,
+	})
+	for _, stream := range h.Streams {
+		s.Write(schema.TailRow(stream.Offset), nil)
+	}
+	if s.extended() {
+		s.ext.End()
+	}
+	ephemeral := h.Ephemeral
+	s.room.reset()
+	h.EndedAt, h.Ephemeral, s.Effects.RevokedAll = s.Now, ephemeral, true
+	for _, at := range singleRows {
+		s.Write(at, nil)
+	}
+	s.deleteRows(schema.EntryRow(0), schema.EntryRow(math.MaxUint64))
+	s.deleteRows(schema.ReactionsRow(0, 0), schema.ReactionsRow(math.MaxUint64, 0))
+	if ephemeral {
+		s.deleteRows(dedupeRowsFrom(0), dedupeRowsFrom(s.Now+2*kernel.MaxIDAhead.Milliseconds()))
+	}
+	s.releaseMembers()
+}
+
+// Discard ends a room that has never had a member, and frees its ID at once.
+func (s *Step) Discard() {
+	s.End()
+	s.head.EndedAt = 1 // long enough ago
+	s.releaseMembers()
+}
+
+// releaseMembers deletes the next batch of an ended room's members and notifies their lists. When none are left and the
+// ID's reservation is over, it deletes the head.
+func (s *Step) releaseMembers() {
+	n := 0
+	schema.EachMember(s.Rows, "", func(user string, m *schema.Member) bool {
+		m.Role = schema.NoRole
+		s.Write(schema.MemberRow(user), nil)
+		s.sendToList(user, &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true})
+		s.updateNotifier(user, m)
+		n++
+		return n < listsPerStep
+	})
+	free := s.head.EndedAt + reservedFor.Milliseconds()
+	if s.head.Ephemeral {
+		free = s.head.EndedAt + ephemeralFor
+	}
+	switch {
+	case n == listsPerStep:
+		s.head.MaintenanceAt = s.Now + 1
+	case s.Now < free:
+		s.head.MaintenanceAt = free
+	default:
+		s.Effects.Forgotten = s.head.Ephemeral
+		s.room.reset()
+		s.Write(kernel.HeadRow(), nil)
+		return
+	}
+	s.WriteHead()
+}
+
+// maxSingleDeletes is the number of rows up to which deleteRows avoids a range deletion, because each range deletion
+// slows down the reads of the whole store.
+const maxSingleDeletes = 256
+
+// deleteRows deletes an inclusive range that may contain only a few rows.
+func (s *Step) deleteRows(from, through core.Row) {
 	var rows []core.Row
-	for _, p := range s.out.Puts { // which the rows do not show yet
+	for _, p := range s.Out.Writes { // Rows does not show these yet
 		if p.Kind == from.Kind && p.Value != nil && from.ID <= p.ID && p.ID <= through.ID {
 			rows = append(rows, p.Row)
 		}
 	}
-	s.rows.Each(from, through, func(at core.Row, _ func(proto.Message)) bool {
+	s.Rows.Each(from, through, func(at core.Row, _ func(proto.Message)) bool {
 		rows = append(rows, at)
-		return len(rows) <= fewRows
+		return len(rows) <= maxSingleDeletes
 	})
-	if len(rows) > fewRows {
-		s.dropRange(from, through)
+	if len(rows) > maxSingleDeletes {
+		s.deleteRange(from, through)
 		return
 	}
 	for _, at := range rows {
-		s.put(at, nil)
+		s.Write(at, nil)
 	}
-}
-
-// empty makes the room one that was never made.
-func (r *Room) empty() {
-	generation, alarm := r.head.Generation, r.head.Alarm
-	*r = Room{id: r.id, idle: r.idle, settings: &wire.RoomSettings{}}
-	r.head.Generation, r.head.Alarm = generation, alarm
-}
-
-// letGo drops members of a room that has ended, and tells their lists. When there are none the id waits to be free.
-func (s *step) letGo() {
-	n := 0
-	s.eachMember("", func(user string, m *Member) bool {
-		m.Role = uint32(NoRole)
-		s.put(memberRow(user), nil)
-		s.tell(user, &Told{What: &Told_Member{Member: false}, Ended: true})
-		s.retell(user, m)
-		n++
-		return n < tellAtOnce
-	})
-	free := s.head.Ended + takenFor.Milliseconds()
-	if s.head.Brief {
-		free = s.head.Ended + briefFor
-	}
-	switch {
-	case n == tellAtOnce:
-		s.wakeAt(s.now + 1)
-	case s.now < free:
-		s.wakeAt(free)
-	default:
-		if s.head.Brief {
-			s.out.Counts = append(s.out.Counts, LobbyForgotten)
-		}
-		s.empty()
-		s.put(headRow(), nil)
-		return
-	}
-	s.put(headRow(), &s.head)
 }

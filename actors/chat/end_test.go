@@ -5,11 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"muster/actors/actorstest"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-func (w *world) end(user string) Output {
+func (w *world) end(user string) kernel.Output {
 	w.t.Helper()
 	return w.ask(user, &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{}}})
 }
@@ -23,23 +26,25 @@ func TestEnd(t *testing.T) {
 	w.set("ann", &wire.RoomSet{
 		Settings: &wire.RoomSettings{Send: "everyone"}, Document: &wire.RoomDocument{Public: `{}`},
 	})
-	for i := range 2 * tellAtOnce {
+	for i := range 2 * listsPerStep {
 		w.add("ann", "", fmt.Sprint("u", i))
 	}
 	w.quit("bob")
-	late := &Input{
-		User: "zoe", Wire: &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: `1`}}},
+	late := &kernel.Input{
+		Caller: actorstest.As("zoe"), Command: &wire.Command{
+			Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: `1`}},
+		},
 	}
-	copy(late.ID[:], idAt(w.now, "1"))
+	late.ClientID = actorstest.ClientID(w.now, "1")
 	w.step(late)
 	for user, want := range map[string]core.Code{"max": core.Denied, "u1": core.Denied, "bob": core.NotFound} {
-		if out := w.end(user); out.Reply.Code != want || len(out.Puts) > 0 {
+		if out := w.end(user); out.Reply.Code != want || len(out.Writes) > 0 {
 			t.Errorf("%s ends the room: %v", user, out.Reply)
 		}
 	}
 	epoch := Restore(w.id, w.rows, 1).Epoch()
-	did := []Output{w.end("ann")}
-	if did[0].Reply.Code != core.OK || len(did[0].Said) != 1 || !did[0].Said[0].Ended {
+	did := []kernel.Output{w.end("ann")}
+	if did[0].Reply.Code != core.OK || len(entries(did[0])) != 1 || !entries(did[0])[0].Ended {
 		t.Fatalf("the owner ends the room: %+v", did[0].Reply)
 	}
 	if r := w.end("ann").Reply; r.Code != core.OK {
@@ -47,23 +52,24 @@ func TestEnd(t *testing.T) {
 	}
 	told := map[string]bool{}
 	for _, out := range append(did, w.pass(time.Minute)...) {
-		if len(out.Tells) > tellAtOnce {
-			t.Errorf("%d users are told at once", len(out.Tells))
+		if len(out.Messages) > listsPerStep {
+			t.Errorf("%d users are told at once", len(out.Messages))
 		}
-		for _, to := range out.Tells {
-			told[to.To.User] = !to.What.GetMember() && to.What.Ended
+		for _, to := range out.Messages {
+			m := to.Body.(*schema.Message)
+			told[to.To.User] = !m.GetMember() && m.Ended
 		}
 	}
-	if len(told) != 2*tellAtOnce+4 || !told["bob"] || !told["zoe"] {
+	if len(told) != 2*listsPerStep+4 || !told["bob"] || !told["zoe"] {
 		t.Errorf("%d users were told", len(told))
 	}
 	for at := range w.rows {
-		if at.Kind != OfHead && at.Kind != OfSent {
+		if at.Kind != kernel.OfHead && at.Kind != kernel.OfDedupe {
 			t.Fatalf("left: %v", at)
 		}
 	}
 	w.pass(24 * time.Hour)
-	for what, r := range map[string]Reply{
+	for what, r := range map[string]kernel.Reply{
 		"made": w.create().Reply, "joined": w.join("bob"), "written to": w.step(late).Reply,
 		"added to": w.add("", "", "bob"),
 	} {

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"muster/actors/actorstest"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
@@ -22,26 +24,26 @@ func TestErasedAuthor(t *testing.T) {
 		w.send("bob", fmt.Sprint("b", i), `"by bob"`)
 		w.send("ann", fmt.Sprint("a", i), `"by ann"`)
 	}
-	rounds, entries := 0, 0
+	rounds, logged := 0, 0
 	for again := true; again; rounds++ {
-		out := Restore("team:a", w.rows, 1).Step(w.now, &Input{
-			From: "bob", Told: &Told{What: &Told_Erased{Erased: true}, Bodies: true},
+		out := Restore("team:a", w.rows, 1).Step(w.now, &kernel.Input{
+			From: "bob", Message: &schema.Message{What: &schema.Message_Erased{Erased: true}, Bodies: true},
 		}, w.rows)
-		w.rows.Put(out.Puts)
-		entries += len(out.Said)
-		again = out.Again
+		w.rows.Put(out.Writes)
+		logged += len(entries(out))
+		again = out.Redeliver
 	}
 	ann, left := 0, 0
 	for at, v := range w.rows {
-		if at.Kind == OfEntry && strings.Contains(string(v), "by ann") {
+		if at.Kind == schema.OfEntry && strings.Contains(string(v), "by ann") {
 			ann++
 		}
-		if strings.Contains(string(v), "by bob") || at.Kind == OfMember && at.ID == "bob" ||
-			at.Kind == OfEntry && at.Offset > 1 && strings.Contains(string(v), "bob") {
+		if strings.Contains(string(v), "by bob") || at.Kind == schema.OfMember && at.ID == "bob" ||
+			at.Kind == schema.OfEntry && at.Offset > 1 && strings.Contains(string(v), "bob") {
 			left++
 		}
 	}
-	if rounds < 2 || entries != 1 || ann != each || left != 0 {
+	if rounds < 2 || logged != 1 || ann != each || left != 0 {
 		t.Errorf("after %d rounds %d of ann's are there, and %d rows know bob", rounds, ann, left)
 	}
 }
@@ -65,7 +67,7 @@ func TestErasedMember(t *testing.T) {
 	}
 	var told []string
 	for _, m := range w.ask("ann",
-		&wire.Command{Method: &wire.Command_History{History: &wire.History{}}}).Reply.Wire.GetHistory().Messages {
+		&wire.Command{Method: &wire.Command_History{History: &wire.History{}}}).Reply.Body.GetHistory().Messages {
 		for _, c := range m.Members {
 			told = append(told, m.From+" "+c.User+" "+c.Role)
 		}
@@ -123,10 +125,12 @@ func TestErasedAfterAnything(t *testing.T) {
 func (w *world) erase(user string) {
 	w.t.Helper()
 	for again := true; again; {
-		again = w.step(&Input{From: user, Told: &Told{What: &Told_Erased{Erased: true}}}).Again
+		again = w.step(&kernel.Input{From: user,
+			Message: &schema.Message{What: &schema.Message_Erased{Erased: true}}}).Redeliver
 	}
 	for at, v := range w.rows {
-		if at.Kind != OfSent && (at.ID == user || strings.Contains(string(v), user)) { // client ids go with their hour
+		// Client ids go with their hour.
+		if at.Kind != kernel.OfDedupe && (at.ID == user || strings.Contains(string(v), user)) {
 			w.t.Errorf("%s is named at %c %v: %q", user, at.Kind, at, v)
 		}
 	}
@@ -136,31 +140,31 @@ func (w *world) erase(user string) {
 func TestErasedHiddenAuthor(t *testing.T) {
 	id := wire.DirectRoom("ann", "bob")
 	rows, now := actorstest.Table{}, time.UnixMilli(1_800_000_000_000)
-	step := func(in *Input) Output {
+	step := func(in *kernel.Input) kernel.Output {
 		out := Restore(id, rows, 1).Step(now, in, rows)
-		rows.Put(out.Puts)
+		rows.Put(out.Writes)
 		return out
 	}
-	send := func(name, text string) Output {
-		in := &Input{User: "ann", Wire: &wire.Command{
+	send := func(name, text string) kernel.Output {
+		in := &kernel.Input{Caller: actorstest.As("ann"), Command: &wire.Command{
 			Method: &wire.Command_Send{Send: &wire.Send{User: "bob", ClientId: name, Body: text}},
 		}}
-		copy(in.ID[:], idAt(now, name))
+		in.ClientID = actorstest.ClientID(now, name)
 		return step(in)
 	}
-	if out := send("1", `"hi"`); !out.Wait || len(out.Tells) != 2 {
+	if out := send("1", `"hi"`); !out.Wait || len(out.Messages) != 2 {
 		t.Fatalf("the first message: %+v", out)
 	}
-	step(&Input{From: "ann", Told: &Told{What: &Told_Blocks{}}})
-	step(&Input{From: "bob", Told: &Told{What: &Told_Blocks{Blocks: true}}})
-	if out := send("1", `"hi"`); out.Reply.Code != core.OK || out.Said[0].Body != "" ||
-		out.Alone.Messages[0].Body != `"hi"` {
+	step(&kernel.Input{From: "ann", Message: &schema.Message{What: &schema.Message_Blocks{}}})
+	step(&kernel.Input{From: "bob", Message: &schema.Message{What: &schema.Message_Blocks{Blocks: true}}})
+	if out := send("1", `"hi"`); out.Reply.Code != core.OK || entries(out)[0].Body != "" ||
+		pushTo("ann", out).Messages[0].Body != `"hi"` {
 		t.Fatalf("a message to whom has blocked its author: %+v", out)
 	}
-	step(&Input{From: "ann", Told: &Told{What: &Told_Erased{Erased: true}}})
-	page := step(&Input{
-		User: "bob", Wire: &wire.Command{Method: &wire.Command_History{History: &wire.History{}}},
-	}).Reply.Wire.GetHistory()
+	step(&kernel.Input{From: "ann", Message: &schema.Message{What: &schema.Message_Erased{Erased: true}}})
+	page := step(&kernel.Input{
+		Caller: actorstest.As("bob"), Command: &wire.Command{Method: &wire.Command_History{History: &wire.History{}}},
+	}).Reply.Body.GetHistory()
 	for _, m := range page.GetMessages() {
 		if m.Body != "" || m.From == "ann" {
 			t.Errorf("bob sees %v", m)

@@ -1,78 +1,69 @@
 package chat
 
 import (
-	"slices"
-
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// invited reports that the room's settings let the caller join, or ask to.
-func (s *step) invited() bool {
-	inside := func(user string) bool { return s.member(user).role() != NoRole }
-	join := s.settings.Join
-	return s.expected() || s.found() || join == "everyone" || join == "ask" ||
-		join == "friends" && slices.ContainsFunc(s.in.Friends, inside)
+func init() {
+	Register((*wire.Command).GetRoomJoin, Command[*wire.RoomJoin]{
+		Access: Invitees, Rules: []Rule{NotDirect}, Handle: handleJoin,
+	})
+	Register((*wire.Command).GetRoomQuit, Command[*wire.RoomQuit]{
+		Access: func(s *Step, me *schema.Member) bool {
+			return s.room.Exists() && (me.IsMember() || me.Asking || s.isExpected(s.In.User))
+		},
+		Rules: []Rule{NotDirect}, Handle: handleQuit,
+	})
 }
 
-// join makes the caller a member, or notes that it asks to be one.
-func (s *step) join() (r Reply) {
-	me := s.member(s.in.User)
+// handleJoin makes the caller a member, or records their request to join.
+func handleJoin(s *Step, me *schema.Member, m *wire.RoomJoin) (r kernel.Reply) {
+	caller, client := []string{s.In.User}, !s.In.Backend
 	switch {
-	case !s.made() || !s.may(me, Ordinary) && !s.invited():
-		return s.unknown()
-	case s.two():
-		return fixed()
-	case s.in.Party != nil && s.seats() == nil:
-		return refuse(core.BadRequest, "room.join.party: the room %s is not a lobby", s.id)
-	case me.role() != NoRole && s.in.Party == nil:
-		r = s.keepData(s.in.Wire.GetRoomJoin().GetData())
-	case !s.in.Backend && me.BannedUntil > s.now && s.seats() != nil:
-		return refuse(core.Banned, "banned from the lobby")
-	case !s.in.Backend && me.BannedUntil > s.now:
-		return refuse(core.Denied, "the user is banned from the room")
-	case !s.in.Backend && s.settings.GetClosed():
-		return refuse(core.Denied, "the room is closed")
-	case s.unwilling(s.in.User):
-		return tooMany()
-	case !s.in.Backend && s.settings.Join == "ask" && !s.expected():
-		r = s.askToJoin(me)
-	case s.seats() != nil:
-		r = s.takeSeat(s.in.Wire.GetRoomJoin())
+	case m.Party != "" && !s.extended():
+		return kernel.Reject(core.BadRequest, "room.join.party: the room %s is not a lobby", s.room.id)
+	case me.IsMember() && m.Party == "":
+		r = s.admit(nil, m) // a lobby still applies the seat data
+	case client && me.BannedUntil > s.Now && s.extended():
+		return kernel.Reject(core.Banned, "banned from the lobby")
+	case client && me.BannedUntil > s.Now:
+		return kernel.Reject(core.Denied, "the user is banned from the room")
+	case client && s.room.settings.GetClosed():
+		return kernel.Reject(core.Denied, "the room is closed")
+	case s.LacksConsent(s.In.User):
+		return RejectFullList()
+	case client && s.room.settings.Join == "ask" && !s.isExpected(s.In.User):
+		r = s.requestToJoin(me)
 	default:
-		if r = s.fits(1); r.Code == core.OK {
-			s.log(s.become([]string{s.in.User}, Ordinary, 0))
+		if r = s.admit(caller, m); r.OK() && !s.extended() {
+			s.LogMembers(s.SetRole(caller, schema.Ordinary, 0))
 		}
 	}
-	if r.Code == core.OK {
-		r.Wire = &wire.Reply{Body: &wire.Reply_RoomJoin{RoomJoin: s.state()}}
+	if !r.OK() {
+		return r
 	}
-	return r
+	return s.ReplyWithState()
 }
 
-// askToJoin tells the members by an entry. A moderator answers by adding the caller, or by removing it.
-func (s *step) askToJoin(me *Member) Reply {
+// requestToJoin logs a request. A moderator answers it by adding or removing the user.
+func (s *Step) requestToJoin(me *schema.Member) kernel.Reply {
 	switch {
 	case me.Asking:
-	case s.head.Asking >= maxAsking:
-		return refuse(core.Limit, "a room can have at most %d pending join requests", maxAsking)
+	case s.head.JoinRequests >= limits.JoinRequests:
+		return kernel.Reject(core.Limit, "a room can have at most %d pending join requests", limits.JoinRequests)
 	default:
 		me.Asking = true
-		s.head.Asking++
-		s.sign(me)
-		s.add(&wire.RoomMessage{Asks: true}, me)
+		s.head.JoinRequests++
+		s.appendAsCaller(&wire.RoomMessage{Asks: true}, me)
 	}
-	return Reply{}
+	return kernel.Reply{}
 }
 
-// quit ends the caller's membership, or its request for one.
-func (s *step) quit() Reply {
-	switch me := s.member(s.in.User); {
-	case !s.made() || me.role() == NoRole && !me.Asking && !s.expected():
-		return s.unknown()
-	case s.two():
-		return fixed()
-	}
-	s.log(s.leave(s.in.User))
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomQuit{RoomQuit: &wire.Empty{}}}}
+// handleQuit ends the caller's membership, or withdraws their request to join.
+func handleQuit(s *Step, _ *schema.Member, _ *wire.RoomQuit) kernel.Reply {
+	s.LogMembers(s.RemoveMember(s.In.User))
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomQuit{RoomQuit: &wire.Empty{}}}}
 }

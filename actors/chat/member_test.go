@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
@@ -13,30 +14,40 @@ import (
 func TestWhoChangesMembers(t *testing.T) {
 	for _, c := range []struct {
 		what string
-		ask  func(*world) Reply
+		ask  func(*world) kernel.Reply
 		want core.Code
 	}{
-		{"a member adds", func(w *world) Reply { return w.add("mia", "", "zoe") }, core.Denied},
-		{"a moderator adds", func(w *world) Reply { return w.add("max", "", "zoe", "mia") }, core.OK},
-		{"a moderator gives a role", func(w *world) Reply { return w.add("max", "moderator", "zoe") }, core.Denied},
-		{"a moderator takes a role", func(w *world) Reply { return w.add("max", "member", "moe") }, core.Denied},
-		{"the owner gives a role", func(w *world) Reply { return w.add("ann", "moderator", "mia", "zoe") }, core.OK},
-		{"two owners", func(w *world) Reply { return w.add("ann", "owner", "mia", "zoe") }, core.BadRequest},
-		{"the owner steps down", func(w *world) Reply { return w.add("ann", "member", "ann") }, core.Denied},
-		{"a stranger adds", func(w *world) Reply { return w.add("zoe", "", "zoe") }, core.NotFound},
-		{"a member removes", func(w *world) Reply { return w.remove("mia", false, "mia") }, core.Denied},
-		{"a moderator removes a member", func(w *world) Reply { return w.remove("max", false, "mia") }, core.OK},
-		{"a moderator removes a moderator", func(w *world) Reply {
+		{"a member adds", func(w *world) kernel.Reply { return w.add("mia", "", "zoe") }, core.Denied},
+		{"a moderator adds", func(w *world) kernel.Reply { return w.add("max", "", "zoe", "mia") }, core.OK},
+		{"a moderator gives a role", func(w *world) kernel.Reply {
+			return w.add("max", "moderator", "zoe")
+		}, core.Denied},
+		{"a moderator takes a role", func(w *world) kernel.Reply { return w.add("max", "member", "moe") }, core.Denied},
+		{"the owner gives a role", func(w *world) kernel.Reply {
+			return w.add("ann", "moderator", "mia", "zoe")
+		}, core.OK},
+		{"two owners", func(w *world) kernel.Reply { return w.add("ann", "owner", "mia", "zoe") }, core.BadRequest},
+		{"the owner steps down", func(w *world) kernel.Reply { return w.add("ann", "member", "ann") }, core.Denied},
+		{"a stranger adds", func(w *world) kernel.Reply { return w.add("zoe", "", "zoe") }, core.NotFound},
+		{"a member removes", func(w *world) kernel.Reply { return w.remove("mia", false, "mia") }, core.Denied},
+		{"a moderator removes a member", func(w *world) kernel.Reply { return w.remove("max", false, "mia") }, core.OK},
+		{"a moderator removes a moderator", func(w *world) kernel.Reply {
 			return w.remove("max", false, "mia", "moe")
 		}, core.Denied},
-		{"a moderator bans the owner", func(w *world) Reply { return w.remove("max", true, "ann") }, core.Denied},
-		{"the owner removes a moderator", func(w *world) Reply { return w.remove("ann", false, "max") }, core.OK},
-		{"the application removes the owner", func(w *world) Reply { return w.remove("", false, "ann") }, core.OK},
-		{"the owner quits", func(w *world) Reply { return w.quit("ann") }, core.OK},
-		{"a moderator quits", func(w *world) Reply { return w.quit("max") }, core.OK},
-		{"a stranger quits", func(w *world) Reply { return w.quit("zoe") }, core.NotFound},
-		{"a stranger joins", func(w *world) Reply { return w.join("zoe") }, core.NotFound},
-		{"a member sees who is banned", func(w *world) Reply {
+		{"a moderator bans the owner", func(w *world) kernel.Reply {
+			return w.remove("max", true, "ann")
+		}, core.Denied},
+		{"the owner removes a moderator", func(w *world) kernel.Reply {
+			return w.remove("ann", false, "max")
+		}, core.OK},
+		{"the application removes the owner", func(w *world) kernel.Reply {
+			return w.remove("", false, "ann")
+		}, core.OK},
+		{"the owner quits", func(w *world) kernel.Reply { return w.quit("ann") }, core.OK},
+		{"a moderator quits", func(w *world) kernel.Reply { return w.quit("max") }, core.OK},
+		{"a stranger quits", func(w *world) kernel.Reply { return w.quit("zoe") }, core.NotFound},
+		{"a stranger joins", func(w *world) kernel.Reply { return w.join("zoe") }, core.NotFound},
+		{"a member sees who is banned", func(w *world) kernel.Reply {
 			return w.ask("mia", &wire.Command{
 				Method: &wire.Command_RoomMembers{RoomMembers: &wire.RoomMembers{Banned: true}},
 			}).Reply
@@ -58,7 +69,7 @@ func TestWhoChangesMembers(t *testing.T) {
 func TestOneOwner(t *testing.T) {
 	w := newWorld(t)
 	w.create("bob", "cat")
-	if r := w.add("ann", "owner", "bob").Wire.GetRoomAdd(); r.GetRole() != "moderator" || r.GetMembers() != 3 {
+	if r := w.add("ann", "owner", "bob").Body.GetRoomAdd(); r.GetRole() != "moderator" || r.GetMembers() != 3 {
 		t.Errorf("the owner is now %v", r)
 	}
 	if got := w.roles("cat", false); got != "ann:moderator bob:owner cat:member" {
@@ -99,7 +110,7 @@ func TestRemovedAndBanned(t *testing.T) {
 		t.Error("after the ban was lifted:", r)
 	}
 	w.now = w.now.Add(time.Hour)
-	if r := w.join("cat"); r.Code != core.OK || r.Wire.GetRoomJoin().GetMembers() != 4 {
+	if r := w.join("cat"); r.Code != core.OK || r.Body.GetRoomJoin().GetMembers() != 4 {
 		t.Error("after the ban:", r)
 	}
 }
@@ -108,7 +119,7 @@ func TestPagesOfMembers(t *testing.T) {
 	w := newWorld(t)
 	w.create()
 	want := "ann:owner"
-	for i := range 2 * pageScan {
+	for i := range 2 * limits.MemberScan {
 		w.add("ann", "", fmt.Sprintf("u%04d", i))
 		if i%500 != 499 {
 			w.remove("ann", false, fmt.Sprintf("u%04d", i))
@@ -126,11 +137,12 @@ func TestRoomOfTwoKeepsItsMembers(t *testing.T) {
 	w := newWorld(t)
 	w.id = wire.DirectRoom("ann", "bob")
 	w.ask("ann", &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{User: "bob", ClientId: "1", Body: `1`}}})
-	for what, r := range map[string]Reply{
+	for what, r := range map[string]kernel.Reply{
 		"added": w.add("", "", "zoe"), "made owner": w.add("ann", "owner", "ann"), "removed": w.remove("", true, "bob"),
 		"quit": w.quit("bob"),
-		"joined": Restore(w.id, w.rows, 1).Step(w.now, &Input{User: "zoe", Backend: true, Wire: &wire.Command{
-			Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{}}}}, w.rows).Reply,
+		"joined": Restore(w.id, w.rows, 1).Step(w.now,
+			&kernel.Input{Caller: kernel.Caller{User: "zoe", Backend: true}, Command: &wire.Command{
+				Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{}}}}, w.rows).Reply,
 	} {
 		if r.Code != core.Denied {
 			t.Errorf("%s: %v", what, r)

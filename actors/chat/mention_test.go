@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-func (w *world) mention(by, id string, users ...string) Reply {
+func (w *world) mention(by, id string, users ...string) kernel.Reply {
 	m := &wire.Send{ClientId: id, Body: "1", Preview: "one", Mentions: users}
 	return w.ask(by, &wire.Command{Method: &wire.Command_Send{Send: m}}).Reply
 }
@@ -58,7 +59,7 @@ func TestCountOfMentions(t *testing.T) {
 }
 
 func TestWhoMentionsAll(t *testing.T) {
-	for _, members := range []int{all, all + 1} {
+	for _, members := range []uint32{limits.MentionAll, limits.MentionAll + 1} {
 		w, others := newWorld(t), []string{"bob"}
 		for i := range members - 2 {
 			others = append(others, fmt.Sprint("u", i))
@@ -67,7 +68,7 @@ func TestWhoMentionsAll(t *testing.T) {
 		if r := w.mention("ann", "1", "room"); r.Code != core.OK {
 			t.Errorf("the owner of %d: %v", members, r)
 		}
-		if r := w.mention("bob", "1", "room"); (r.Code == core.OK) != (members <= all) {
+		if r := w.mention("bob", "1", "room"); (r.Code == core.OK) != (members <= limits.MentionAll) {
 			t.Errorf("a member of %d: %v", members, r)
 		}
 	}

@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"muster/actors/chat/receipts"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 	"muster/cluster/injected"
 )
@@ -48,11 +50,11 @@ func (m *mixed) command() (user, text string) {
 }
 
 // run is a step of the room that stays in memory, but for a crash now and then.
-func (m *mixed) run(in *Input) Output {
+func (m *mixed) run(in *kernel.Input) kernel.Output {
 	if m.room == nil || m.rng.IntN(20) == 0 {
 		m.room = Restore(m.id, m.rows, 1)
 	}
-	in.Viewers = &Viewers{Everyone: m.rng.IntN(5) > 0}
+	in.Env = &Env{Viewers: &receipts.Viewers{Everyone: m.rng.IntN(5) > 0}}
 	out := m.take(m.room.Step(m.now, in, m.rows))
 	for _, user := range crowd {
 		now, was := m.room.Conversation(user, m.rows).Ticks, m.ticks[user]
@@ -107,7 +109,7 @@ func (m *mixed) compare(user string) {
 	if !c.Gone && c.Unread != unread {
 		m.t.Fatalf("%s has %d unread, and is told %v", user, unread, c)
 	}
-	for _, e := range m.history(user, &wire.History{Limit: MaxPage}).GetMessages() {
+	for _, e := range m.history(user, &wire.History{Limit: limits.MaxHistoryPage}).GetMessages() {
 		by, message := m.reacted[e.Offset]
 		x := append(e.Reactions, nil)[0]
 		if message && (e.Text != m.texts[e.Offset] || int(x.GetCount()) != len(by) || x.GetMine() != by[user]) {
@@ -120,10 +122,10 @@ func (m *mixed) play(history string) {
 	m.do("anna", `"room.create":{"members":["bert"],"settings":{"join":"everyone","history":"`+history+`"}}`)
 	for i := range 400 {
 		m.now = m.now.Add(time.Duration(m.rng.IntN(700)) * time.Millisecond)
-		m.run(&Input{Due: true})
+		m.run(&kernel.Input{Timer: true})
 		in := m.input(m.command())
 		if r := m.run(in).Reply; r.Code == core.OK {
-			m.note(in.User, in.Wire, r.Wire)
+			m.note(in.User, in.Command, r.Body)
 		}
 		if i%10 == 0 {
 			m.compare(crowd[i/10%len(crowd)])
@@ -136,7 +138,7 @@ func (m *mixed) play(history string) {
 		m.pass(100 * 24 * time.Hour)
 	}
 	maps.DeleteFunc(m.rows, func(at core.Row, _ []byte) bool { return strings.IndexByte("smkv", at.Kind) >= 0 })
-	if head := &Restore(m.id, m.rows, 1).head; len(m.rows) != 1 || head.Bytes != 0 || head.Alarm != 0 {
+	if head := &Restore(m.id, m.rows, 1).head; len(m.rows) != 1 || head.Bytes != 0 || head.Timer != 0 {
 		m.t.Fatalf("a log that is not kept any more leaves %d rows: %v", len(m.rows), head)
 	}
 }

@@ -5,120 +5,154 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// unwilling reports that a user does not want the caller to make it a member. Who has asked for that does.
-func (s *step) unwilling(user string) bool {
-	if user == s.in.User && s.head.Brief { // it counts for no limit of conversations
+func init() {
+	Register((*wire.Command).GetRoomAdd, Command[*wire.RoomAdd]{
+		Access: Members, Rules: []Rule{NotDirect, RequireRole(schema.Moderator, "only moderators can add members")},
+		Handle: handleAdd, Retry: retryAdd,
+	})
+	Register((*wire.Command).GetRoomRemove, Command[*wire.RoomRemove]{
+		Access: Members, Rules: []Rule{NotDirect, outranksTargets("remove")}, Handle: handleRemove,
+	})
+	Register((*wire.Command).GetRoomMute, Command[*wire.RoomMute]{
+		Access: Members, Rules: []Rule{NotDirect, outranksTargets("mute")}, Handle: handleMute,
+	})
+	Register((*wire.Command).GetRoomMembers, Command[*wire.RoomMembers]{Access: Members, Handle: handleMembers})
+}
+
+// outranksTargets returns the Rule that the caller of room.remove or room.mute is at least a moderator, and has a
+// higher role than each of the command's users.
+func outranksTargets(verb string) Rule {
+	return func(s *Step, me *schema.Member) kernel.Reply {
+		targets := slices.Concat(s.In.Command.GetRoomRemove().GetUsers(), s.In.Command.GetRoomMute().GetUsers())
+		isPeer := func(user string) bool { return s.Member(user).Role >= me.Role }
+		if s.In.Backend || me.Role >= schema.Moderator && !slices.ContainsFunc(targets, isPeer) {
+			return kernel.Reply{}
+		}
+		return kernel.Reject(core.Denied, "only moderators can %s members, and only the owner can %[1]s moderators",
+			verb)
+	}
+}
+
+// LacksConsent reports whether the caller must not make a user a member. A user who has asked to join has consented.
+// For the caller themselves, it means that their conversation list is full, which does not affect an ephemeral lobby.
+func (s *Step) LacksConsent(user string) bool {
+	if user == s.In.User && s.head.Ephemeral {
 		return false
 	}
-	m := s.member(user)
-	return m.role() == NoRole && !m.Asking && slices.Contains(s.in.Unwilling, user)
+	m := s.Member(user)
+	return !m.IsMember() && !m.Asking && slices.Contains(s.Env.NoConsent, user)
 }
 
-// addMembers makes users members, or gives them another role. At the limit the first ones are taken. Nothing
-// says that somebody was unwilling.
-func (s *step) addMembers(m *wire.RoomAdd) Reply {
-	me := s.member(s.in.User)
-	if !s.made() || !s.may(me, Ordinary) {
-		return s.unknown()
-	}
-	as, given := ParseRole(m.Role)
-	as = max(as, Ordinary)
-	users := unique(m.Users)
-	others := slices.DeleteFunc(slices.Clone(users), func(user string) bool { return s.member(user).role() != NoRole })
-	if !given {
-		users = others
+// handleAdd adds members or changes their role. At the member limit, it adds the first users who fit. It skips users
+// who have not consented, without revealing that.
+func handleAdd(s *Step, me *schema.Member, m *wire.RoomAdd) kernel.Reply {
+	role, hasRole := schema.ParseRole(m.Role)
+	role = max(role, schema.Ordinary)
+	users, owner := SortedSet(m.Users), s.head.Owner
+	isMember := func(user string) bool { return s.Member(user).IsMember() }
+	if !hasRole {
+		users = slices.DeleteFunc(users, isMember)
 	}
 	switch {
-	case s.two():
-		return fixed()
-	case !s.may(me, Moderator):
-		return refuse(core.Denied, "only moderators can add members")
-	case (as != Ordinary || len(users) > len(others)) && !s.may(me, Owner):
-		return refuse(core.Denied, "only the owner can assign roles")
-	case as == Owner && len(users) > 1:
-		return refuse(core.BadRequest, "room.add.users: a room can have only one owner")
-	case as != Owner && s.head.Owner != "" && slices.Contains(users, s.head.Owner) && !s.in.Backend:
-		return refuse(core.Denied, "make another member the owner instead")
+	case (role != schema.Ordinary || slices.ContainsFunc(users, isMember)) && !s.HasRole(me, schema.Owner):
+		return kernel.Reject(core.Denied, "only the owner can assign roles")
+	case role == schema.Owner && len(users) > 1:
+		return kernel.Reject(core.BadRequest, "room.add.users: a room can have only one owner")
+	case role != schema.Owner && owner != "" && slices.Contains(users, owner) && !s.In.Backend:
+		return kernel.Reject(core.Denied, "make another member the owner instead")
 	}
-	others = s.newcomers(m.Users)
-	fit := others[:min(len(others), s.vacant())]
-	if over := s.admit(fit); over.Code != core.OK || s.out.Wait {
-		return over
+	newcomers := s.newcomers(m.Users)
+	admitted := newcomers[:min(len(newcomers), s.room.vacancies())]
+	if r := s.admit(admitted, m); !r.OK() || s.Out.Wait {
+		return r
 	}
 	users = slices.DeleteFunc(users, func(user string) bool {
-		return s.member(user).role() == NoRole && !slices.Contains(fit, user)
+		return !isMember(user) && !slices.Contains(admitted, user)
 	})
 	var changes []*wire.MemberChange
-	if before := s.head.Owner; as == Owner && before != "" && len(users) == 1 && before != users[0] {
-		changes = s.become([]string{before}, Moderator, 0)
+	if role == schema.Owner && owner != "" && len(users) == 1 && owner != users[0] {
+		changes = s.SetRole([]string{owner}, schema.Moderator, 0)
 	}
-	s.log(append(changes, s.become(users, as, 0)...))
-	return s.added(others[len(fit):])
+	s.LogMembers(append(changes, s.SetRole(users, role, 0)...))
+	return s.replyToAdd(newcomers[len(admitted):])
 }
 
-// newcomers are those of some users who are no members and are willing, each once and in their order.
-func (s *step) newcomers(users []string) (others []string) {
+func retryAdd(s *Step, _ *schema.Member, m *wire.RoomAdd, first *kernel.DedupeRecord) kernel.Reply {
+	if first.Partial {
+		return s.replyToAdd(s.newcomers(m.Users))
+	}
+	return s.replyToAdd(nil)
+}
+
+// newcomers returns the users who are not members and have consented, in their order and without duplicates.
+func (s *Step) newcomers(users []string) (result []string) {
 	for _, user := range users {
-		if s.member(user).role() == NoRole && !s.unwilling(user) && !slices.Contains(others, user) {
-			others = append(others, user)
+		if !s.Member(user).IsMember() && !s.LacksConsent(user) && !slices.Contains(result, user) {
+			result = append(result, user)
 		}
 	}
-	return others
+	return result
 }
 
-// added answers an add that had no room for some.
-func (s *step) added(refused []string) Reply {
-	r := Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomAdd{RoomAdd: s.state()}}}
+// replyToAdd returns the room's state, and the users who did not fit.
+func (s *Step) replyToAdd(refused []string) kernel.Reply {
+	r := s.ReplyWithState()
 	if len(refused) > 0 {
-		r.Refused, r.Message = refused, fmt.Sprintf("%d members", s.mostMembers())
+		r.Refused, r.Message = refused, fmt.Sprintf("%d members", s.room.maxMembers())
 	}
 	return r
 }
 
-// moderates says why the caller cannot do something to some users.
-func (s *step) moderates(what string, users []string) Reply {
-	switch me := s.member(s.in.User); {
-	case !s.made() || !s.may(me, Ordinary):
-		return s.unknown()
-	case s.two():
-		return fixed()
-	case !s.outranks(me, users):
-		return refuse(core.Denied, "only moderators can %s members, and only the owner can %[1]s moderators", what)
-	}
-	return Reply{}
-}
-
-// removeMembers ends memberships and requests for them, and begins or ends bans.
-func (s *step) removeMembers(m *wire.RoomRemove) Reply {
-	if refused := s.moderates("remove", m.Users); refused.Code != core.OK {
-		return refused
-	}
-	banned := int64(0)
+// handleRemove ends memberships and join requests, and starts or lifts bans.
+func handleRemove(s *Step, _ *schema.Member, m *wire.RoomRemove) kernel.Reply {
+	bannedUntil := int64(0)
 	if m.Ban {
-		banned = int64(min(cmp.Or(m.Until, forever), forever))
+		bannedUntil = int64(min(cmp.Or(m.Until, wire.NoEnd), wire.NoEnd))
 	}
-	s.log(s.become(unique(m.Users), NoRole, banned))
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_RoomRemove{RoomRemove: s.state()}}}
+	s.LogMembers(s.SetRole(SortedSet(m.Users), schema.NoRole, bannedUntil))
+	return s.ReplyWithState()
 }
 
-// mute keeps members from writing until a time.
-func (s *step) mute(m *wire.RoomMute) Reply {
-	if refused := s.moderates("mute", m.Users); refused.Code != core.OK {
-		return refused
-	}
+// handleMute prevents members from sending until a given time.
+func handleMute(s *Step, _ *schema.Member, m *wire.RoomMute) kernel.Reply {
 	var changes []*wire.MemberChange
-	until := int64(min(m.Until, forever))
-	for _, user := range unique(m.Users) {
-		if of := s.member(user); of.role() != NoRole && s.ahead(of.MutedUntil) != s.ahead(until) {
-			of.MutedUntil = until
-			changes = append(changes, s.name(user, of))
-			s.put(memberRow(user), of)
+	until := int64(min(m.Until, wire.NoEnd))
+	for _, user := range SortedSet(m.Users) {
+		if target := s.Member(user); target.IsMember() && ifFuture(target.MutedUntil, s.Now) != ifFuture(until, s.Now) {
+			target.MutedUntil = until
+			changes = append(changes, s.DescribeMember(user, target))
+			s.Write(schema.MemberRow(user), target)
 		}
 	}
-	s.log(changes)
-	return Reply{}
+	s.LogMembers(changes)
+	return kernel.Reply{}
+}
+
+// handleMembers returns a page of members. Moderators can list bans and join requests instead.
+func handleMembers(s *Step, me *schema.Member, m *wire.RoomMembers) kernel.Reply {
+	if (m.Banned || m.Asking) && !s.HasRole(me, schema.Moderator) {
+		return kernel.Reject(core.Denied, "only moderators can list bans and join requests")
+	}
+	page, limit, scanned, last := &wire.RoomMembersReply{}, int(cmp.Or(m.Limit, limits.MemberPage)), 0, ""
+	schema.EachMember(s.Rows, m.After+"\x00", func(user string, row *schema.Member) bool {
+		if len(page.Members) == limit || scanned == limits.MemberScan {
+			page.Next = last
+			return false
+		}
+		scanned, last = scanned+1, user
+		if m.Banned && row.BannedUntil > s.Now || m.Asking && row.Asking || !m.Banned && !m.Asking && row.IsMember() {
+			page.Members = append(page.Members, &wire.RoomMember{
+				User: user, Role: row.RoleName(), Since: row.Since,
+				BannedUntil: ifFuture(row.BannedUntil, s.Now), MutedUntil: ifFuture(row.MutedUntil, s.Now),
+			})
+		}
+		return true
+	})
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomMembers{RoomMembers: page}}}
 }

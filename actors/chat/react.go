@@ -1,140 +1,133 @@
 package chat
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// Reactions. A message has their counts, and a row for each member says which are its own.
-
+// A message stores the count of each reaction, and a row per member stores that member's keys. A reaction is stored at
+// once, but announced in a batch.
 const (
-	maxKeys    = 50  // of one message
-	maxReacted = 100 // messages that one entry tells of
+	reactionsEvery   = 1000 // minimum ms between two entries that announce reactions
+	messagesPerBatch = 100  // a batch with this many messages is announced at once
 )
 
-func keysRow(offset uint64, member uint32) core.Row {
-	return core.Row{Kind: OfKeys, ID: fmt.Sprintf("%016x%08x", offset, member)}
+func init() {
+	Register((*wire.Command).GetReact, Command[*wire.React]{
+		Access: OwnMembership, Handle: handleReact, Retry: retryReact,
+	})
+	messageCleanups = append(messageCleanups, deleteReactions)
 }
 
-// react is stored at once, and told with the others of its second.
-func (s *step) react(m *wire.React) Reply {
-	me := s.member(s.in.User)
-	if !s.made() || me.role() == NoRole {
-		return s.unknown()
-	}
-	of := s.message(m.Offset, me)
+// handleReact adds or removes one of the caller's reactions. A caller who is blocked only appears to succeed.
+func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
+	reader := s.reader(me)
+	target := reader.Message(m.Offset)
 	switch {
-	case of == nil || of.Said.Deleted:
-		return s.noMessage("react.offset")
-	case s.settings.GetClosed() || me.MutedUntil > s.now:
-		return s.mayWrite(me)
+	case target == nil || target.Message.Deleted:
+		return rejectNoMessage("react.offset")
+	case s.room.settings.GetClosed() || me.MutedUntil > s.Now:
+		return CanSend(s, me)
 	}
-	keys := s.ownKeys(m.Offset)
+	message, keys := target.Message, reader.OwnReactions(m.Offset)
 	changes := slices.Contains(keys, m.Key) == m.End
 	if changes {
 		if keys = slices.DeleteFunc(keys, func(key string) bool { return key == m.Key }); !m.End {
 			keys = append(keys, m.Key)
 		}
-		if of.Said.Reactions = counted(of.Said.Reactions, m); len(of.Said.Reactions) > maxKeys {
-			return refuse(core.Limit, "a message can have at most %d different reactions", maxKeys)
+		if message.Reactions = countReaction(message.Reactions, m); len(message.Reactions) > limits.ReactionKeys {
+			return kernel.Reject(core.Limit, "a message can have at most %d different reactions", limits.ReactionKeys)
 		}
 	}
-	now := &wire.Reacted{Room: s.id, Offset: m.Offset, Reactions: withOwn(of.Said.Reactions, keys)}
-	if blocked, _ := s.unheard(me); changes && !blocked && of.Only == "" {
-		s.keepReaction(of, keys)
+	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: history.MarkOwn(message.Reactions, keys)}
+	if blocked, _ := s.isBlocked(me); changes && !blocked && target.OnlyFor == "" {
+		s.storeReactions(target, keys)
 	}
-	s.tellCaller(&wire.Push{Reacted: []*wire.Reacted{now}})
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_React{React: now}}}
+	s.publish(&wire.Push{Reacted: []*wire.Reacted{result}}, s.In.User)
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
 }
 
-// counted is a list of reactions with one more, or one less.
-func counted(list []*wire.Reaction, m *wire.React) []*wire.Reaction {
-	i := slices.IndexFunc(list, func(r *wire.Reaction) bool { return r.Key == m.Key })
+func retryReact(s *Step, me *schema.Member, m *wire.React, _ *kernel.DedupeRecord) kernel.Reply {
+	reader := s.reader(me)
+	reactions := history.MarkOwn(reader.Message(m.Offset).GetMessage().GetReactions(), reader.OwnReactions(m.Offset))
+	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: reactions}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
+}
+
+// countReaction returns a message's reactions with one added or removed.
+func countReaction(reactions []*wire.Reaction, m *wire.React) []*wire.Reaction {
+	i := slices.IndexFunc(reactions, func(r *wire.Reaction) bool { return r.Key == m.Key })
 	switch {
 	case i < 0:
-		return append(list, &wire.Reaction{Key: m.Key, Count: 1})
+		return append(reactions, &wire.Reaction{Key: m.Key, Count: 1})
 	case !m.End:
-		list[i].Count++
-	case list[i].Count == 1:
-		return slices.Delete(list, i, i+1)
+		reactions[i].Count++
+	case reactions[i].Count == 1:
+		return slices.Delete(reactions, i, i+1)
 	default:
-		list[i].Count--
+		reactions[i].Count--
 	}
-	return list
+	return reactions
 }
 
-func (s *step) keepReaction(of *Entry, keys []string) {
-	offset := of.Said.Offset
-	if at := keysRow(offset, s.number(s.in.User)); len(keys) > 0 {
-		s.put(at, &Keys{Keys: keys})
+// storeReactions stores a message's new counts and the caller's keys, and adds the message to the next batch.
+func (s *Step) storeReactions(target *schema.Entry, keys []string) {
+	offset := target.Message.Offset
+	if at := schema.ReactionsRow(offset, s.memberNumber(s.In.User)); len(keys) > 0 {
+		s.Write(at, &schema.ReactionKeys{Keys: keys})
 	} else {
-		s.put(at, nil)
+		s.Write(at, nil)
 	}
-	s.put(entryRow(offset), of)
+	s.Write(schema.EntryRow(offset), target)
 	if !slices.Contains(s.head.Reacted, offset) {
 		s.head.Reacted = append(s.head.Reacted, offset)
-		s.put(headRow(), &s.head)
+		s.WriteHead()
 	}
-	s.tellReactions(of)
+	s.announceReactions(target)
 }
 
-// tellReactions writes the entry for those that wait, if it is time. It names messages, which have the counts. changed
-// is one that the rows do not show as it is.
-func (s *step) tellReactions(changed *Entry) {
-	if n := len(s.head.Reacted); n == 0 || n < maxReacted && s.now < s.head.ReactedAt+tellEvery {
+// reactionsDue returns when the pending batch is announced, or 0 if there is none.
+func (r *Room) reactionsDue() int64 {
+	if len(r.head.Reacted) == 0 {
+		return 0
+	}
+	return r.head.ReactedAt + reactionsEvery
+}
+
+// announceReactions appends the entry for the pending batch, if it is due. The stored entry has only offsets, and the
+// published one also has the counts. changed is a message that this step has written, or nil.
+func (s *Step) announceReactions(changed *schema.Entry) {
+	h := s.head
+	if n := len(h.Reacted); n == 0 || n < messagesPerBatch && s.Now < s.room.reactionsDue() {
 		return
 	}
-	stored, at := &wire.RoomMessage{}, s.head.At
-	s.add(stored, &Member{})
-	stored.From, s.head.At = "", at // lists do not move for it
-	told := blank(stored)
-	for _, offset := range s.head.Reacted {
+	stored, previousAt := &wire.RoomMessage{}, h.At
+	s.appendEntry(stored, &schema.Member{})
+	stored.From, h.At = "", previousAt // reactions do not move the room up in conversation lists
+	published := schema.Placeholder(stored)
+	for _, offset := range h.Reacted {
 		e := changed
-		if offset != e.GetSaid().GetOffset() {
-			e = s.entry(offset)
+		if offset != e.GetMessage().GetOffset() {
+			e = schema.ReadEntry(s.Rows, offset)
 		}
 		stored.Reacted = append(stored.Reacted, &wire.Reacted{Offset: offset})
-		told.Reacted = append(told.Reacted, &wire.Reacted{Offset: offset, Reactions: e.GetSaid().GetReactions()})
-		s.out.Withheld = s.out.Withheld || s.notForAll(offset)
+		counts := &wire.Reacted{Offset: offset, Reactions: e.GetMessage().GetReactions()}
+		published.Reacted = append(published.Reacted, counts)
+		s.fetchRequired = s.fetchRequired || s.room.isRestricted(offset)
 	}
-	s.out.Said[len(s.out.Said)-1], s.head.Reacted, s.head.ReactedAt = told, nil, s.now
+	s.publishInstead(published)
+	h.Reacted, h.ReactedAt = nil, s.Now
 }
 
-// ownKeys are the caller's reactions to a message.
-func (s *step) ownKeys(offset uint64) []string {
-	own := &Keys{}
-	if n := s.member(s.in.User).Number; n != 0 {
-		s.rows.Get(keysRow(offset, n), own)
-	}
-	return own.Keys
-}
-
-func withOwn(list []*wire.Reaction, own []string) (shown []*wire.Reaction) {
-	for _, r := range list {
-		shown = append(shown, &wire.Reaction{Key: r.Key, Count: r.Count, Mine: slices.Contains(own, r.Key)})
-	}
-	return shown
-}
-
-// showReactions gives an entry that is read the present counts, with the caller's own.
-func (s *step) showReactions(m *wire.RoomMessage) {
-	if len(m.Reactions) > 0 {
-		m.Reactions = withOwn(m.Reactions, s.ownKeys(m.Offset))
-	}
-	m.Reacted = slices.DeleteFunc(m.Reacted, func(r *wire.Reacted) bool { return r.Offset < s.floor() })
-	for _, r := range m.Reacted {
-		r.Reactions = withOwn(s.entry(r.Offset).GetSaid().GetReactions(), s.ownKeys(r.Offset))
-	}
-}
-
-// dropReactions is for a message that goes.
-func (s *step) dropReactions(e *Entry) {
-	if len(e.Said.Reactions) > 0 {
-		e.Said.Reactions = nil
-		s.dropRange(keysRow(e.Said.Offset, 0), keysRow(e.Said.Offset, math.MaxUint32))
+func deleteReactions(s *Step, e *schema.Entry) {
+	if m := e.Message; len(m.Reactions) > 0 {
+		m.Reactions = nil
+		s.deleteRange(schema.ReactionsRow(m.Offset, 0), schema.ReactionsRow(m.Offset, math.MaxUint32))
 	}
 }

@@ -3,146 +3,88 @@ package chat
 import (
 	"slices"
 
+	"muster/actors/chat/schema"
+	"muster/actors/chat/unread"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// read moves the position up to which a member has read.
-func (s *step) read(m *wire.Read) Reply {
-	by := s.member(s.in.User)
-	if !s.made() || by.role() == NoRole {
-		return s.unknown()
-	}
-	if s.head.Brief {
-		return noConversation()
-	}
-	if s.readTo(by, m.Offset) {
-		s.put(memberRow(s.in.User), by)
-		s.mark(0)
-		s.tellRead(by)
-	}
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_Read{Read: s.conversation(s.in.User, by, s.rows)}}}
+func init() {
+	Register((*wire.Command).GetRead, Command[*wire.Read]{
+		Access: OwnMembership, Rules: []Rule{NotEphemeral}, Handle: handleRead,
+	})
 }
 
-// tellRead tells the caller's pusher, and all of its devices, how far it has read.
-func (s *step) tellRead(by *Member) {
-	s.retell(s.in.User, by)
-	s.tellCaller(&wire.Push{Conversations: []*wire.Conversation{s.conversation(s.in.User, by, s.rows)}})
+// handleRead advances the caller's read position.
+func handleRead(s *Step, me *schema.Member, m *wire.Read) kernel.Reply {
+	if unread.MarkRead(s.head, me, s.Rows, m.Offset) {
+		s.Write(schema.MemberRow(s.In.User), me)
+		s.recordReceipt(me, 0)
+		s.publishReadPosition(me)
+	}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Read{Read: s.room.summarize(s.In.User, me, s.Rows)}}}
 }
 
-// skipEvery is how many entries of one author lie between those that Entry.Skip leads to.
-const skipEvery = 512
-
-// readTo notes how many messages there had been up to an entry, and how many of them were the member's own: its later
-// ones lead back to there. false: it had read as far.
-func (s *step) readTo(by *Member, to uint64) bool {
-	if to = max(min(to, s.head.Offset), s.head.First-1); to <= by.Read { // what is not kept cannot be read any more
-		return false
-	}
-	e, own := &Entry{}, by.Sent
-	by.Read, by.ReadCount = to, s.head.Trimmed
-	if to == s.head.Offset {
-		by.ReadCount = s.head.Count
-	} else if s.rows.Get(entryRow(to), e) {
-		by.ReadCount = e.Said.Count
-	}
-	for at := by.Last; at > to && s.rows.Get(entryRow(at), e); {
-		if own = e.Own; e.counts() {
-			own--
-		}
-		if at = e.Before; e.Skip > to {
-			at = e.Skip
-		}
-	}
-	by.ReadSent = own
-	by.Mentions = slices.DeleteFunc(by.Mentions, func(at uint64) bool { return at <= to })
-	return true
+// publishReadPosition sends the caller's new read position to their notifier and to all of their devices.
+func (s *Step) publishReadPosition(me *schema.Member) {
+	s.updateNotifier(s.In.User, me)
+	s.publish(&wire.Push{Conversations: []*wire.Conversation{s.room.summarize(s.In.User, me, s.Rows)}}, s.In.User)
 }
 
-// noteMentions has those whom the last message mentions know where it is. What mentions all stands with its author,
-// too: one that a member finds in both places does not count.
-func (s *step) noteMentions(users []string, by *Member) {
-	if slices.Contains(users, everybody) {
-		s.head.Mentions, by.Mentions = latest(s.head.Mentions, s.head.Offset), latest(by.Mentions, s.head.Offset)
+// recordMentions adds the last message to the mentions of the given members. See unread.Mentions.
+func (s *Step) recordMentions(me *schema.Member, users []string) {
+	h := s.head
+	if slices.Contains(users, schema.MentionAll) {
+		h.Mentions, me.Mentions = unread.AppendRecent(h.Mentions, h.Offset), unread.AppendRecent(me.Mentions, h.Offset)
 		return
 	}
 	for _, user := range users {
-		if user != s.in.User {
-			m := s.member(user)
-			m.Mentions = latest(m.Mentions, s.head.Offset)
-			s.put(memberRow(user), m)
+		if user != s.In.User {
+			m := s.Member(user)
+			m.Mentions = unread.AppendRecent(m.Mentions, h.Offset)
+			s.Write(schema.MemberRow(user), m)
 		}
 	}
 }
 
-// latest is a list with one offset more. It has the latest hundred: whoever is further behind sees that it is many.
-func latest(list []uint64, offset uint64) []uint64 {
-	list = append(list, offset)
-	return list[max(len(list)-100, 0):]
-}
-
-// unread is how many messages of others a member has not read.
-func (r *Room) unread(by *Member) uint64 {
-	return r.head.Count - by.ReadCount - (by.Sent - by.ReadSent)
-}
-
-// mentions is how many messages mention a member that it has not read.
-func (r *Room) mentions(by *Member) (n uint64) {
-	behind := func(list, other []uint64) {
-		for _, at := range list {
-			if at > by.Read && !slices.Contains(other, at) {
-				n++
-			}
-		}
-	}
-	behind(by.Mentions, r.head.Mentions)
-	behind(r.head.Mentions, by.Mentions)
-	return n
-}
-
-// counts reports that an entry is a message that others have to read.
-func (e *Entry) counts() bool {
-	return e.Only == "" && e.Said.Edits == 0 && (e.Said.Body != "" || e.Said.Deleted)
-}
-
-// Conversation is the room as a user sees it in a list.
+// Conversation returns the room as it appears in a user's conversation list.
 func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
-	by := &Member{}
-	if !r.made() || r.settings.GetClosed() || r.head.Brief || !rows.Get(memberRow(user), by) || by.role() == NoRole {
+	m := &schema.Member{}
+	if !r.Exists() || r.settings.GetClosed() || r.head.Ephemeral || !rows.Get(schema.MemberRow(user), m) ||
+		!m.IsMember() {
 		return &wire.Conversation{Room: r.id, Gone: true}
 	}
-	return r.conversation(user, by, rows)
+	return r.summarize(user, m, rows)
 }
 
-func (r *Room) conversation(user string, by *Member, rows core.Rows) *wire.Conversation {
+// summarize is Conversation for a user who is known to be a member.
+func (r *Room) summarize(user string, m *schema.Member, rows core.Rows) *wire.Conversation {
+	h := &r.head
 	c := &wire.Conversation{
-		Room: r.id, User: by.Other, Epoch: wire.EpochWord(r.Epoch()), Head: r.head.Offset, At: uint64(r.head.At),
-		Read: by.Read, Unread: r.unread(by), Mentions: r.mentions(by),
+		Room: r.id, User: m.Peer, Epoch: wire.EpochWord(r.Epoch()), Head: h.Offset, At: uint64(h.At),
+		Read: m.Read, Unread: unread.Count(h, m), Mentions: unread.Mentions(h, m),
 		Large: r.Large(), Ticks: r.ticks(user, rows),
 	}
-	if m := r.markOf(user, rows); m.GetRead() == by.Read { // else an ack has to show what was read
-		c.Acked = m.Delivered
-	} else if m == nil && by.Read == by.Since && c.Ticks != nil {
-		c.Acked = by.Since
+	// If the receipt lags behind the read position, Acked stays 0, so the client sends an ack that updates it.
+	if receipt := r.receiptOf(user, rows); receipt.GetRead() == m.Read {
+		c.Acked = receipt.Delivered
+	} else if receipt == nil && m.Read == m.Since && c.Ticks != nil {
+		c.Acked = m.Since
 	}
-	if r.head.Last >= max(r.since(by), r.head.First) {
-		c.Last = r.lastMessage(rows)
+	if h.LastMessage >= max(r.firstReadable(m), h.First) {
+		if r.preview.GetOffset() != h.LastMessage {
+			if e := schema.ReadEntry(rows, h.LastMessage); e != nil {
+				r.cachePreview(e.Message)
+			}
+		}
+		c.Last = r.preview
 	}
 	return c
 }
 
-// lastMessage is what lists show of the room.
-func (r *Room) lastMessage(rows core.Rows) *wire.RoomMessage {
-	if r.shown.GetOffset() != r.head.Last {
-		if e := new(Entry); rows.Get(entryRow(r.head.Last), e) {
-			r.show(e.Said)
-		}
-	}
-	return r.shown
-}
-
-func (r *Room) show(m *wire.RoomMessage) {
-	r.shown = &wire.RoomMessage{
+func (r *Room) cachePreview(m *wire.RoomMessage) {
+	r.preview = &wire.RoomMessage{
 		Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Count: m.Count, Preview: m.Preview, Deleted: m.Deleted,
 	}
 }

@@ -12,7 +12,7 @@ func (w *world) read(user string, to uint64) *wire.Conversation {
 	w.t.Helper()
 	return w.ask(user, &wire.Command{
 		Method: &wire.Command_Read{Read: &wire.Read{Room: "team:a", Offset: to}},
-	}).Reply.Wire.GetRead()
+	}).Reply.Body.GetRead()
 }
 
 // What is unread is what others have said since, whoever read how far and wrote in between.

@@ -8,43 +8,43 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/actorstest"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
 // input is a command as a client writes it, without the outer braces.
-func (w *world) input(user, command string) *Input {
+func (w *world) input(user, command string) *kernel.Input {
 	w.t.Helper()
-	in := &Input{User: user, Backend: user == "", Wire: &wire.Command{}}
-	if err := wire.Decode([]byte("{"+command+"}"), in.Wire); err != nil {
-		w.t.Fatal(command, err)
-	}
-	if wire.WrittenBy(in.Wire) != nil {
-		copy(in.ID[:], idAt(w.now, fmt.Sprint(w.last)))
+	in := actorstest.Command(user, command)
+	if wire.WrittenBy(in.Command) != nil {
+		in.ClientID = actorstest.ClientID(w.now, fmt.Sprint(w.last))
 	}
 	return in
 }
 
 // do gives the room such a command, and wants an answer with all of some texts, and none of those that begin with "!".
-func (w *world) do(user, command string, want ...string) Output {
+func (w *world) do(user, command string, want ...string) kernel.Output {
 	w.t.Helper()
 	return w.expect(w.input(user, command), want...)
 }
 
-func (w *world) expect(in *Input, want ...string) Output {
+func (w *world) expect(in *kernel.Input, want ...string) kernel.Output {
 	w.t.Helper()
 	out, got := w.step(in), "{}"
 	if out.Reply.Code != core.OK {
 		got = "refused: " + out.Reply.Message
-	} else if out.Reply.Wire != nil {
-		got = string(out.Reply.Wire.AppendJSON(nil))
+	} else if out.Reply.Body != nil {
+		got = string(out.Reply.Body.AppendJSON(nil))
 	}
 	if len(want) == 0 || !strings.HasPrefix(want[0], "refused") {
 		want = append(want, "!refused")
 	}
 	for _, text := range want {
 		if text, not := strings.CutPrefix(text, "!"); strings.Contains(got, text) == not {
-			w.t.Errorf("%s: %s\n got %s\nwant %q", in.User, in.Wire.AppendJSON(nil), got, want)
+			w.t.Errorf("%s: %s\n got %s\nwant %q", in.User, in.Command.AppendJSON(nil), got, want)
 		}
 	}
 	return out
@@ -77,12 +77,12 @@ func TestAskingToJoin(t *testing.T) {
 	w.do("bob", `"room.members":{"asking":true}`, "refused: only moderators")
 	w.do("ann", `"room.members":{"asking":true}`, "xia", "yan", "zoe", "!bob")
 	add := w.input("ann", `"room.add":{"users":["zoe"]}`)
-	add.Unwilling = []string{"zoe"} // to be added by strangers; but she has asked
+	add.Env = &Env{NoConsent: []string{"zoe"}} // to be added by strangers; but she has asked
 	w.expect(add, `"members":3`)
 	w.do("ann", `"room.remove":{"users":["yan"]}`)
 	w.do("xia", `"room.quit":{}`)
 	w.do("ann", `"room.members":{"asking":true}`, "!user")
-	if n := Restore(w.id, w.rows, 1).head.Asking; n != 0 || w.conversation("bob").Unread != 0 {
+	if n := Restore(w.id, w.rows, 1).head.JoinRequests; n != 0 || w.conversation("bob").Unread != 0 {
 		t.Error(n, "ask;", w.conversation("bob"))
 	}
 }
@@ -90,9 +90,9 @@ func TestAskingToJoin(t *testing.T) {
 func TestFriendsJoin(t *testing.T) {
 	w := roomWith(t, `"join":"friends"`)
 	join := w.input("zoe", `"room.join":{}`)
-	join.Friends = []string{"yan"}
+	join.Env = &Env{Friends: []string{"yan"}}
 	w.expect(join, noRoom)
-	join.Friends = []string{"yan", "bob"}
+	join.Env = &Env{Friends: []string{"yan", "bob"}}
 	w.expect(join, `"role":"member"`)
 }
 
@@ -114,7 +114,7 @@ func TestWhoEnters(t *testing.T) {
 		w.do("eve", `"history":{}`, noRoom)
 	}
 	w := roomWith(t, `"enter":"everyone"`)
-	if out := w.do("ann", `"room.set":{"document":{"members":{"a":"secret"}}}`); !out.Withheld {
+	if out := w.do("ann", `"room.set":{"document":{"members":{"a":"secret"}}}`); !fetchRequired(out) {
 		t.Error("what is for members is told to all who are there")
 	}
 	w.do("zoe", `"history":{}`, `"changed"`, "!secret")
@@ -126,7 +126,7 @@ func TestHistorySinceJoin(t *testing.T) {
 	w := roomWith(t, `"history":"since_join"`)
 	w.do("bob", `"send":{"body":"secret","preview":"secret"}`)
 	w.do("ann", `"room.add":{"users":["zoe"],"role":"moderator"}`)
-	if !w.do("bob", `"edit":{"offset":2,"body":"secret too"}`).Withheld || w.conversation("zoe").Last != nil {
+	if !fetchRequired(w.do("bob", `"edit":{"offset":2,"body":"secret too"}`)) || w.conversation("zoe").Last != nil {
 		t.Error("who came later is told of an edit, or shown", w.conversation("zoe"))
 	}
 	for _, how := range []string{``, `"after":0`, `"before":3`, `"after":18446744073709551615`} {
@@ -166,19 +166,19 @@ func TestSuccessorOfOwner(t *testing.T) {
 // Lists are told a few at a time, and in the end all know the last word.
 func TestClosedRoomLeavesTheLists(t *testing.T) {
 	w, listed := roomWith(t, ""), map[string]bool{}
-	for i := range 2 * tellAtOnce {
+	for i := range 2 * listsPerStep {
 		w.add("ann", "", fmt.Sprint("u", i))
 	}
 	for _, closed := range []bool{true, false} {
 		first := w.do("ann", fmt.Sprintf(`"room.set":{"settings":{"closed":%v}}`, closed))
 		for _, out := range append(w.pass(time.Second), first) {
-			for _, tell := range out.Tells[:min(len(out.Tells), tellAtOnce)] {
-				if tell.What.GetMember() != closed {
+			for _, tell := range out.Messages[:min(len(out.Messages), listsPerStep)] {
+				if tell.Body.(*schema.Message).GetMember() != closed {
 					listed[tell.To.User] = true
 				}
 			}
 		}
-		if len(listed) != 2*tellAtOnce+2 || w.conversation("bob").Gone != closed {
+		if len(listed) != 2*listsPerStep+2 || w.conversation("bob").Gone != closed {
 			t.Errorf("closed %v: %d lists know it, bob has %v", closed, len(listed), w.conversation("bob"))
 		}
 		clear(listed)
@@ -189,11 +189,12 @@ func TestClosedRoomLeavesTheLists(t *testing.T) {
 func TestSettingsOfAKind(t *testing.T) {
 	w := newWorld(t)
 	create := w.input("ann", `"room.create":{"members":["bob","eve"],"settings":{"send":"everyone","max_members":9}}`)
-	create.Defaults = &wire.RoomSettings{Join: "everyone", Send: "moderators", MaxMembers: new(uint32(2))}
+	defaults := &wire.RoomSettings{Join: "everyone", Send: "moderators", MaxMembers: new(uint32(2))}
+	create.Env = &Env{Defaults: defaults}
 	if w.expect(create, "refused: the room can have at most 2"); len(w.rows) > 0 {
 		t.Error("a room that was refused has rows")
 	}
-	create.Wire.GetRoomCreate().Members = []string{"bob"}
+	create.Command.GetRoomCreate().Members = []string{"bob"}
 	w.expect(create, `"join":"everyone"`, `"send":"everyone"`, `"max_members":2`)
 	w.do("zoe", `"room.join":{}`, "refused: the room can have at most 2")
 }
@@ -201,8 +202,8 @@ func TestSettingsOfAKind(t *testing.T) {
 func TestAddTakesWhoFits(t *testing.T) {
 	w := roomWith(t, `"max_members":4`)
 	add := w.input("ann", `"room.add":{"users":["zoe","bob","ivy","zoe","eve","dee","cid"]}`)
-	add.Unwilling = []string{"ivy"}
-	copy(add.ID[:], idAt(w.now, "add"))
+	add.Env = &Env{NoConsent: []string{"ivy"}}
+	add.ClientID = actorstest.ClientID(w.now, "add")
 	for range 2 { // the answer may be lost
 		if r := w.expect(add, `"members":4`).Reply; fmt.Sprint(r.Refused, r.Message) != "[dee cid]4 members" {
 			t.Errorf("left out: %v, for %q", r.Refused, r.Message)
@@ -215,7 +216,7 @@ func TestSendSaysWhatWasRead(t *testing.T) {
 	w := roomWith(t, "")
 	w.do("ann", hi)
 	w.do("ann", hi)
-	told := w.do("bob", `"send":{"body":1,"read":2}`).After[0].Push.Conversations[0]
+	told := pushTo("bob", w.do("bob", `"send":{"body":1,"read":2}`)).Conversations[0]
 	if told.GetUnread() != 1 || told.Read != 2 || !proto.Equal(told, w.conversation("bob")) {
 		t.Error(told, w.conversation("bob"))
 	}
@@ -245,7 +246,7 @@ func TestReadFarBehindOwnMessages(t *testing.T) {
 	}
 	rows := &counting{Rows: w.rows}
 	out := Restore(w.id, w.rows, 1).Step(w.now, w.input("ann", `"read":{"offset":5}`), rows)
-	if c := out.Reply.Wire.GetRead(); c.Unread != 10*skipEvery/100 || rows.n > skipEvery+20 {
+	if c := out.Reply.Body.GetRead(); c.Unread != 10*skipEvery/100 || rows.n > skipEvery+20 {
 		t.Errorf("%v after %d rows", c, rows.n)
 	}
 }
@@ -256,10 +257,10 @@ func TestRoomOfTwoAfterErasure(t *testing.T) {
 	w.id = wire.DirectRoom("ann", "bob")
 	say := func(text string) {
 		in := w.input("ann", `"send":{"user":"bob","body":"`+text+`"}`)
-		for _, tell := range w.step(in).Tells {
-			w.step(&Input{From: tell.To.User, Told: &Told{What: &Told_Blocks{}}})
+		for _, tell := range w.step(in).Messages {
+			w.step(&kernel.Input{From: tell.To.User, Message: &schema.Message{What: &schema.Message_Blocks{}}})
 		}
-		in.Waited = true
+		in.Resumed = true
 		w.expect(in, "offset")
 	}
 	say("secret")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
@@ -13,11 +14,11 @@ func TestCreateTwiceIsOneRoom(t *testing.T) {
 	w := newWorld(t)
 	first := w.create("bob", "ann", "bob")
 	again := w.create("bob")
-	one, two := first.Reply.Wire.GetRoomCreate(), again.Reply.Wire.GetRoomCreate()
-	if one.GetMembers() != 2 || one.GetRole() != "owner" || two.GetEpoch() != one.GetEpoch() || len(again.Puts) != 0 {
+	one, two := first.Reply.Body.GetRoomCreate(), again.Reply.Body.GetRoomCreate()
+	if one.GetMembers() != 2 || one.GetRole() != "owner" || two.GetEpoch() != one.GetEpoch() || len(again.Writes) != 0 {
 		t.Errorf("made %v, then %v", one, two)
 	}
-	if got := len(first.Said[0].Members); got != 2 {
+	if got := len(entries(first)[0].Members); got != 2 {
 		t.Errorf("the log begins with %d members", got)
 	}
 }
@@ -26,7 +27,7 @@ func TestStrangersSeeNoRoom(t *testing.T) {
 	w := newWorld(t)
 	none := w.send("zoe", "1", `"hi"`)
 	w.create("bob")
-	for what, r := range map[string]Reply{
+	for what, r := range map[string]kernel.Reply{
 		"send": w.send("zoe", "1", `"hi"`),
 		"get":  w.ask("zoe", &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}}}).Reply,
 		"read": w.ask("zoe", &wire.Command{Method: &wire.Command_History{History: &wire.History{}}}).Reply,
@@ -41,13 +42,13 @@ func TestSameIDIsSameMessage(t *testing.T) {
 	w := newWorld(t)
 	w.create("bob")
 	first, again, other := w.send("bob", "1", `"hi"`), w.send("bob", "1", `"hi"`), w.send("bob", "1", `"hello"`)
-	if first.Wire.GetSend().GetOffset() != 2 || again.Wire.GetSend().GetOffset() != 2 {
+	if first.Body.GetSend().GetOffset() != 2 || again.Body.GetSend().GetOffset() != 2 {
 		t.Errorf("sent %v, then %v", first, again)
 	}
 	if other.Code != core.IDReused {
 		t.Errorf("another body under the id: %v", other)
 	}
-	if r := w.send("ann", "1", `"hi"`); r.Wire.GetSend().GetOffset() != 3 {
+	if r := w.send("ann", "1", `"hi"`); r.Body.GetSend().GetOffset() != 3 {
 		t.Errorf("the id of another member: %v", r)
 	}
 }

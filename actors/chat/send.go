@@ -1,173 +1,140 @@
 package chat
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/binary"
 	"slices"
 
+	"muster/actors/chat/schema"
+	"muster/actors/chat/unread"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// ID is a client id, a UUIDv7 or ULID: both begin with a time.
-type ID = [16]byte
-
-// idExpired reports that nobody can know whether an id has come before.
-func idExpired(id ID, now int64) bool {
-	return timeOf(id) < now-idAge.Milliseconds() || timeOf(id) > now+idAhead.Milliseconds()
+func init() {
+	Register((*wire.Command).GetSend, Command[*wire.Send]{
+		Access:    func(s *Step, me *schema.Member) bool { return s.missingPeer(me) != "" || Participants(s, me) },
+		OwnDedupe: true, Handle: handleSend,
+	})
 }
 
-func timeOf(id ID) int64 { return int64(binary.BigEndian.Uint64(id[:8]) >> 16) }
-
-func expired() Reply {
-	return refuse(core.IDExpired, "client_id is more than 24 hours old or too far in the future")
-}
-func reused() Reply { return refuse(core.IDReused, "client_id was already used with a different body") }
-
-// send writes a message. The same client id is the same message.
-func (s *step) send(m *wire.Send) Reply {
-	by := s.member(s.in.User)
-	if other := cmp.Or(m.User, by.Other); other != "" && s.head.Members < 2 {
-		return s.pair(other)
+// handleSend posts a message, once per client ID. The first message to a user opens their direct room.
+func handleSend(s *Step, me *schema.Member, m *wire.Send) kernel.Reply {
+	if peer := s.missingPeer(me); peer != "" {
+		return s.openDirectRoom(peer)
 	}
-	if !s.writes(by) {
-		return s.unknown()
-	}
-	if r, again := s.again(m.ClientId); again {
+	if r, answered := s.dedupeMessage(me, m.ClientId); answered {
 		return r
 	}
-	return s.post(m, by)
+	return s.postMessage(me, m)
 }
 
-// post writes a message that is new.
-func (s *step) post(m *wire.Send, by *Member) Reply {
-	if refused := s.maySend(m, by); refused.Code != core.OK {
-		return refused
+// postMessage checks and appends a new message.
+func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
+	if r := s.checkMessage(me, m); !r.OK() {
+		return r
 	}
-	blocked, wait := s.unheard(by)
-	if wait {
-		s.out.Wait = true
-		return Reply{}
+	blocked, known := s.isBlocked(me)
+	if !known {
+		s.Out.Wait = true
+		return kernel.Reply{}
 	}
-	moved := m.Read != 0 && by.role() != NoRole && !s.head.Brief && s.readTo(by, m.Read)
-	if by.At = s.now; !blocked {
-		s.head.Count, s.head.Last, by.Sent = s.head.Count+1, s.head.Offset+1, by.Sent+1
+	h := s.head
+	readMoved := m.Read != 0 && me.IsMember() && !h.Ephemeral && unread.MarkRead(h, me, s.Rows, m.Read)
+	if me.SentAt = s.Now; !blocked {
+		h.Count, h.LastMessage, me.Sent = h.Count+1, h.Offset+1, me.Sent+1
 	}
-	mentions := s.mentioned(m.Mentions)
-	r := s.write(&wire.RoomMessage{
+	var mentions []string
+	for _, user := range m.Mentions { // a mentioned user may have left while the message was on its way
+		if !slices.Contains(mentions, user) && (user == schema.MentionAll || s.Member(user).IsMember()) {
+			mentions = append(mentions, user)
+		}
+	}
+	r := s.appendMessage(me, &wire.RoomMessage{
 		ClientId: m.ClientId, Body: m.Body, ReplyTo: m.ReplyTo, Mentions: mentions, Preview: m.Preview, Open: m.Open,
-	}, by, blocked)
+	}, blocked)
 	if m.Open {
-		s.head.Growing = append(s.head.Growing, &Growing{Offset: s.head.Offset, Ends: s.now + silence})
+		h.Streams = append(h.Streams, &schema.Stream{
+			Offset: h.Offset, EndsAt: s.Now + limits.StreamSilence.Milliseconds(),
+		})
 	}
 	if !blocked {
-		s.noteMentions(mentions, by)
-		s.planMessage(len(mentions) > 0)
+		if s.recordMentions(me, mentions); s.causesPush(mentions) {
+			unread.PlanMessage(h, s.Now)
+		}
 	}
-	if moved {
-		s.tellRead(by)
+	if readMoved {
+		s.publishReadPosition(me)
 	}
-	s.trimBeside()
+	s.trimOnSend()
 	return r
 }
 
-// everybody mentions all members.
-const everybody = "room"
-
-// mentioned is which of the users that a message mentions belong to the room. Others may have left while it was on its
-// way.
-func (s *step) mentioned(users []string) (members []string) {
-	for _, user := range users {
-		if !slices.Contains(members, user) && (user == everybody || s.member(user).role() != NoRole) {
-			members = append(members, user)
-		}
+// checkMessage decides whether the caller can post a message now.
+func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
+	if r := CanSend(s, me); !r.OK() {
+		return r
 	}
-	return members
-}
-
-// again answers what came before under its client id, or is too old for anybody to know; false: it is new.
-func (s *step) again(clientID string) (Reply, bool) {
-	sent := &Sent{}
-	newest := s.member(s.in.User).Newest
-	known := (newest == nil || bytes.Compare(s.in.ID[:], newest) <= 0) && s.rows.Get(s.idRow(), sent)
+	moderator, wait := s.HasRole(me, schema.Moderator), me.SentAt+int64(s.room.settings.GetSlowMs())-s.Now
 	switch {
-	case known && sent.At < s.head.Made:
-		return refuse(core.IDExpired, "client_id was used in a room that has ended"), true
-	case known && sent.Digest != s.in.Digest:
-		return reused(), true
-	case sent.Offset != 0:
-		return s.sent(clientID, sent), true
-	case s.idExpired():
-		return s.expired(), true
+	case m.Open && len(s.head.Streams) >= limits.OpenStreams:
+		return kernel.Reject(core.Limit, "a room can have at most %d open streamed messages", limits.OpenStreams)
+	case m.ReplyTo > s.head.Offset:
+		return rejectNoMessage("send.reply_to")
+	case s.head.Members > limits.MentionAll && !moderator && slices.Contains(m.Mentions, schema.MentionAll):
+		return kernel.Reject(core.Denied, "only moderators can mention everyone in a room of over %d members",
+			limits.MentionAll)
+	case wait > 0 && me.Sent > 0 && !moderator:
+		r := kernel.Reject(core.Slow, "slow mode: wait %d ms before the next message", wait)
+		// Clients interpret a shorter wait as the connection's rate limit, which would delay all of their commands.
+		r.WaitMs = max(wait, 1000)
+		return r
 	}
-	return Reply{}, false
+	return kernel.Reply{}
 }
 
-// sign keeps the row of the caller, who writes an entry. The list of one who does not belong to the room learns of it:
-// an erasure begins there.
-func (s *step) sign(by *Member) {
-	if s.in.User != "" {
-		s.remember(s.in.User, by)
+// appendMessage appends the caller's message, edit or deletion, records its client ID and returns the reply. A hidden
+// entry is visible only to the caller, and does not move the room up in conversation lists.
+func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, hidden bool) kernel.Reply {
+	previousAt := s.head.At
+	if e := s.appendAsCaller(m, me); hidden {
+		e.OnlyFor, s.head.At = s.In.User, previousAt
+		s.publishInstead(schema.Placeholder(m))
+		s.hidden = &wire.Push{Messages: []*wire.RoomMessage{m}}
+	} else if m.ReplyTo != 0 {
+		s.linkReply(me, e)
 	}
+	if id := &s.In.ClientID; !id.IsZero() {
+		s.recordClientID(&kernel.DedupeRecord{Offset: m.Offset, At: s.Now, Digest: s.In.Digest})
+		me.NewestId = []byte(max(string(me.NewestId), string(id[:])))
+	}
+	return s.replyWithEntry(m.ClientId, m.Offset, s.Now)
 }
 
-// remember keeps the row of somebody whom the room is about to name.
-func (s *step) remember(user string, m *Member) {
-	if m.Last == 0 && m.Named == 0 {
-		s.tellList(user, m)
+// linkReply adds a reply to its thread. Each reply points to the previous one, so a thread needs no rows of its own.
+func (s *Step) linkReply(me *schema.Member, reply *schema.Entry) {
+	parent := schema.ReadEntry(s.Rows, reply.Message.ReplyTo)
+	if parent == nil || !parent.Counts() || parent.Message.Offset < s.reader(me).Floor {
+		return
 	}
-	s.put(memberRow(user), m)
+	parent.Message.Replies++
+	reply.Message.ReplyNumber, reply.PreviousReply = parent.Message.Replies, parent.LastReply
+	parent.LastReply = reply.Message.Offset
+	s.Write(schema.EntryRow(parent.Message.Offset), parent)
 }
 
-// write appends an entry of whoever asks; nobody else sees it if it is hidden. The row of its author leads to it for
-// good, and its client id, if there is one, for a day.
-func (s *step) write(m *wire.RoomMessage, by *Member, hidden bool) Reply {
-	s.sign(by)
-	if hidden {
-		s.hide(m, by)
-	} else if e := s.add(m, by); m.ReplyTo != 0 {
-		s.thread(e)
-	}
-	sent := &Sent{Offset: s.head.Offset, At: s.now, Digest: s.in.Digest}
-	if s.in.ID != (ID{}) {
-		s.keepID(sent)
-		by.Newest = []byte(max(string(by.Newest), string(s.in.ID[:])))
-	}
-	return s.sent(m.ClientId, sent)
-}
-
-// maySend says why a message cannot be written now.
-func (s *step) maySend(m *wire.Send, by *Member) Reply {
-	if refused := s.mayWrite(by); refused.Code != core.OK {
-		return refused
-	}
-	if m.Open && len(s.head.Growing) >= maxGrowing {
-		return refuse(core.Limit, "a room can have at most %d open streamed messages", maxGrowing)
-	}
-	if m.ReplyTo > s.head.Offset {
-		return s.noMessage("send.reply_to")
-	}
-	if s.head.Members > all && !s.may(by, Moderator) && slices.Contains(m.Mentions, everybody) {
-		return refuse(core.Denied, "only moderators can mention everyone in a room of over %d members", all)
-	}
-	if wait := by.At + int64(s.settings.GetSlowMs()) - s.now; wait > 0 && by.Sent > 0 && !s.may(by, Moderator) {
-		refused := refuse(core.Slow, "slow mode: wait %d ms before the next message", wait)
-		// clients take less for a limit of the connection, which holds up all they send
-		refused.WaitMs = max(wait, 1000)
-		return refused
-	}
-	return Reply{}
-}
-
-// sent answers with the entry that says what was asked for.
-func (s *step) sent(clientID string, as *Sent) Reply {
-	m := &wire.SendReply{ClientId: clientID, Epoch: wire.EpochWord(s.Epoch()), Offset: as.Offset, At: uint64(as.At)}
-	switch s.in.Wire.GetMethod().(type) {
+// replyWithEntry answers send, edit or delete with the position of the entry that the command created.
+func (s *Step) replyWithEntry(clientID string, offset uint64, at int64) kernel.Reply {
+	m := &wire.SendReply{ClientId: clientID, Epoch: wire.EpochWord(s.room.Epoch()), Offset: offset, At: uint64(at)}
+	switch s.In.Command.GetMethod().(type) {
 	case *wire.Command_Edit:
-		return Reply{Wire: &wire.Reply{Body: &wire.Reply_Edit{Edit: m}}}
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Edit{Edit: m}}}
 	case *wire.Command_Delete:
-		return Reply{Wire: &wire.Reply{Body: &wire.Reply_Delete{Delete: m}}}
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Delete{Delete: m}}}
 	}
-	return Reply{Wire: &wire.Reply{Body: &wire.Reply_Send{Send: m}}}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Send{Send: m}}}
+}
+
+// rejectNoMessage is the reply if the offset in a request's field is not a message that the caller can see.
+func rejectNoMessage(field string) kernel.Reply {
+	return kernel.Reject(core.NotFound, "%s: the message does not exist", field)
 }

@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-func (w *world) set(user string, m *wire.RoomSet) Output {
+func (w *world) set(user string, m *wire.RoomSet) kernel.Output {
 	w.t.Helper()
 	return w.ask(user, &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}})
 }
@@ -21,14 +22,14 @@ func TestDocument(t *testing.T) {
 		Public: `{"name":"a"}`, Members: `{"topic":"x","pins":[1]}`, Owner: `{"plan":1}`, Server: `{"crm":7}`,
 	}
 	if out := w.set("",
-		&wire.RoomSet{Document: all}); out.Reply.Wire.GetRoomSet().GetDocument().GetServer() != `{"crm":7}` ||
-		out.Said[0].RoomChange.Document.Server != "" {
+		&wire.RoomSet{Document: all}); out.Reply.Body.GetRoomSet().GetDocument().GetServer() != `{"crm":7}` ||
+		entries(out)[0].RoomChange.Document.Server != "" {
 		t.Fatalf("the application: %+v", out)
 	}
 	get := func(user string) *wire.RoomState {
 		return w.ask(user, &wire.Command{
 			Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}},
-		}).Reply.Wire.GetRoomGet()
+		}).Reply.Body.GetRoomGet()
 	}
 	if d := get("bob").Document; d.Public == "" || d.Members == "" || d.Owner != "" || d.Server != "" {
 		t.Errorf("a member sees %v", d)
@@ -39,7 +40,7 @@ func TestDocument(t *testing.T) {
 	for user, change := range map[string]*wire.RoomDocument{
 		"bob": {Public: `{"name":"b"}`}, "ann": {Server: `{}`},
 	} {
-		if out := w.set(user, &wire.RoomSet{Document: change}); out.Reply.Code != core.Denied || len(out.Puts) != 0 {
+		if out := w.set(user, &wire.RoomSet{Document: change}); out.Reply.Code != core.Denied || len(out.Writes) != 0 {
 			t.Errorf("%s changes %v: %v", user, change, out.Reply)
 		}
 	}
@@ -47,18 +48,18 @@ func TestDocument(t *testing.T) {
 	first := w.set("ann", &wire.RoomSet{
 		Document: &wire.RoomDocument{Members: `{"topic":null,"more":true}`}, IfVer: ver,
 	}).Reply
-	if d := first.Wire.GetRoomSet().GetDocument(); first.Code != core.OK ||
+	if d := first.Body.GetRoomSet().GetDocument(); first.Code != core.OK ||
 		d.GetMembers() != `{"pins":[1],"more":true}` || d.GetServer() != "" {
 		t.Errorf("patched: %v", first)
 	}
 	second := w.set("ann", &wire.RoomSet{Document: &wire.RoomDocument{Members: `{"more":false}`}, IfVer: ver})
-	if now := second.Reply.Wire.GetRoomSet(); second.Reply.Code != core.Conflict || len(second.Puts) != 0 ||
+	if now := second.Reply.Body.GetRoomSet(); second.Reply.Code != core.Conflict || len(second.Writes) != 0 ||
 		!strings.Contains(now.GetDocument().GetMembers(), "true") {
 		t.Errorf("the second one: %v", second.Reply)
 	}
 	long := `{"x":"` + strings.Repeat("x", wire.MaxPublic) + `"}`
 	if out := w.set("ann", &wire.RoomSet{Document: &wire.RoomDocument{Public: long}}); out.Reply.Code != core.Limit ||
-		len(out.Puts) != 0 {
+		len(out.Writes) != 0 {
 		t.Errorf("too long: %v", out.Reply)
 	}
 }
@@ -71,7 +72,8 @@ func TestSettingsChange(t *testing.T) {
 	if out := w.set("bob", change); out.Reply.Code != core.Denied {
 		t.Errorf("a member: %v", out.Reply)
 	}
-	if out := w.set("ann", change); out.Reply.Code != core.OK || out.Said[0].RoomChange.Settings.Send != "moderators" {
+	if out := w.set("ann", change); out.Reply.Code != core.OK ||
+		entries(out)[0].RoomChange.Settings.Send != "moderators" {
 		t.Errorf("the owner: %v", out)
 	}
 	if r := w.send("bob", "1", `1`); r.Code != core.Denied {

@@ -1,12 +1,14 @@
 package chat
 
 import (
-	"slices"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/actorstest"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 	"muster/cluster/injected"
 )
@@ -31,11 +33,6 @@ func defect(name, by string, b bug) injected.Bug {
 			}
 			return "", ""
 		}}
-}
-
-// without loses the rows of a step that match.
-func without(lost func(core.Put) bool) func(*Input, *Output) {
-	return func(_ *Input, out *Output) { out.Puts = slices.DeleteFunc(out.Puts, lost) }
 }
 
 // hiding shows a room its rows without those of a kind.
@@ -65,66 +62,64 @@ func (a aged) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) 
 	a.Rows.Each(from, to, func(at core.Row, read func(proto.Message)) bool {
 		return visit(at, func(m proto.Message) {
 			read(m)
-			m.(*Entry).Said.At -= 10_000
+			m.(*schema.Entry).Message.At -= 10_000
 		})
 	})
 }
 
 var defects = []injected.Bug{
 	defect("room keeps state that was not stored", "rows restore", bug{keeps: true}),
-	defect("log head stored only on send", "rows restore", bug{out: func(in *Input, out *Output) {
-		if in.Wire.GetSend() == nil {
-			without(func(p core.Put) bool { return p.Kind == OfHead })(in, out)
+	defect("log head stored only on send", "rows restore", bug{out: func(in *kernel.Input, out *kernel.Output) {
+		if in.Command.GetSend() == nil {
+			actorstest.LoseWrites(func(p core.Put) bool { return p.Kind == kernel.OfHead })(in, out)
 		}
 	}}),
 	defect("client IDs forgotten", "one offset per id", bug{shown: func(r core.Rows) core.Rows {
-		return hiding{r, OfSent}
+		return hiding{r, kernel.OfDedupe}
 	}}),
-	defect("deleted message keeps its body", "pages", bug{out: func(in *Input, out *Output) {
-		if in.Wire.GetDelete() != nil {
-			without(func(p core.Put) bool {
-				return p.Kind == OfEntry && p.Offset == in.Wire.GetDelete().Offset
+	defect("deleted message keeps its body", "pages", bug{out: func(in *kernel.Input, out *kernel.Output) {
+		if in.Command.GetDelete() != nil {
+			actorstest.LoseWrites(func(p core.Put) bool {
+				return p.Kind == schema.OfEntry && p.Offset == in.Command.GetDelete().Offset
 			})(in, out)
 		}
 	}}),
-	defect("deletion not sent to members", "density", bug{out: func(in *Input, out *Output) {
-		if in.Wire.GetDelete() != nil {
-			out.Said = nil
+	defect("deletion not sent to members", "density", bug{out: func(in *kernel.Input, out *kernel.Output) {
+		if in.Command.GetDelete() != nil {
+			out.Effects = nil
 		}
 	}}),
-	defect("deletion lowers the message count", "model of rooms", bug{out: func(in *Input, out *Output) {
-		if in.Wire.GetDelete() != nil && len(out.Said) > 0 {
-			out.Said[0].Count--
+	defect("deletion lowers the message count", "model of rooms", bug{out: func(in *kernel.Input, out *kernel.Output) {
+		if in.Command.GetDelete() != nil && len(entries(*out)) > 0 {
+			entries(*out)[0].Count--
 		}
 	}}),
-	defect("rejected command consumes its client ID", "refusals", bug{out: func(in *Input, out *Output) {
-		if out.Reply.Code != core.OK && in.ID != (ID{}) {
-			out.Puts = append(out.Puts, core.Put{
-				Row: sentRow(in.User, in.ID), Value: &Sent{Offset: 1, Digest: in.Digest},
+	defect("rejected command consumes its client ID", "refusals", bug{out: func(in *kernel.Input, out *kernel.Output) {
+		if out.Reply.Code != core.OK && !in.ClientID.IsZero() {
+			out.Writes = append(out.Writes, core.Put{
+				Row: kernel.DedupeRow(in.User, in.ClientID), Value: &kernel.DedupeRecord{Offset: 1, Digest: in.Digest},
 			})
 		}
 	}}),
 	defect("retry returns a different offset", "one offset per id",
-		bug{out: func(in *Input, out *Output) {
-			if m := out.Reply.Wire.GetSend(); m != nil && len(out.Puts) == 0 {
+		bug{out: func(in *kernel.Input, out *kernel.Output) {
+			if m := out.Reply.Body.GetSend(); m != nil && len(out.Writes) == 0 {
 				end := &wire.SendReply{Offset: m.Offset + 1}
-				out.Reply = Reply{Wire: &wire.Reply{Body: &wire.Reply_Send{Send: end}}}
+				out.Reply = kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Send{Send: end}}}
 			}
 		}}),
 	defect("history page skips an entry", "pages", bug{shown: func(r core.Rows) core.Rows { return short{r} }}),
 	defect("idle room never trims its log", "retention", bug{
-		out: func(_ *Input, out *Output) { out.Due = 0 },
+		out: func(_ *kernel.Input, out *kernel.Output) { out.Timer.At = 0 },
 	}),
 	defect("entries expire early", "retention", bug{shown: func(r core.Rows) core.Rows { return aged{r} }}),
-	defect("own messages count as unread", "unread", bug{out: without(func(p core.Put) bool {
-		return p.Kind == OfMember
+	defect("own messages count as unread", "unread", bug{out: actorstest.LoseWrites(func(p core.Put) bool {
+		return p.Kind == schema.OfMember
 	})}),
 }
 
-var allDefects = slices.Concat(defects, pushDefects, tokenDefects, lobbyDefects)
-
 // TestBugs shows that each turns its checker red.
-func TestBugs(t *testing.T) { injected.Found(t, allDefects) }
+func TestBugs(t *testing.T) { injected.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, allDefects) }
+func TestVerification(t *testing.T) { injected.Table(t, defects) }

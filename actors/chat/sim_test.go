@@ -10,14 +10,16 @@ import (
 	"time"
 
 	"muster/actors/actorstest"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 	"muster/cluster/injected"
 )
 
 // model is the rules once more, with the whole log in memory and nothing counted ahead.
 type model struct {
-	roles map[string]Role
+	roles map[string]schema.Role
 	log   []said
 	ids   map[string]uint64 // offsets by user and client id
 	read  map[string]uint64
@@ -77,32 +79,32 @@ func lineOf(m *wire.RoomMessage) string {
 }
 
 // allows reports that a command that did not come before is to be done.
-func (m *model) allows(in *Input) bool {
+func (m *model) allows(in *kernel.Input) bool {
 	role := m.roles[in.User]
-	if !in.Backend && role == NoRole {
+	if !in.Backend && role == schema.NoRole {
 		return false
 	}
-	change := func(offset uint64, as Role) bool {
+	change := func(offset uint64, as schema.Role) bool {
 		if offset < m.first || offset > uint64(len(m.log)) || m.log[offset-1].body == "" {
 			return false
 		}
 		return in.Backend || m.log[offset-1].from == in.User || role >= as
 	}
-	switch c := in.Wire.Method.(type) {
+	switch c := in.Command.Method.(type) {
 	case *wire.Command_Send:
 		return c.Send.ReplyTo <= uint64(len(m.log))
 	case *wire.Command_Edit:
-		return change(c.Edit.Offset, Owner+1) && !m.log[c.Edit.Offset-1].deleted
+		return change(c.Edit.Offset, schema.Owner+1) && !m.log[c.Edit.Offset-1].deleted
 	case *wire.Command_Delete:
-		return change(c.Delete.Offset, Moderator)
+		return change(c.Delete.Offset, schema.Moderator)
 	}
 	return true
 }
 
 // apply does a command, and returns the entry that it adds; 0: none.
-func (m *model) apply(now time.Time, in *Input) uint64 {
+func (m *model) apply(now time.Time, in *kernel.Input) uint64 {
 	e := said{from: in.User, at: now}
-	switch c := in.Wire.Method.(type) {
+	switch c := in.Command.Method.(type) {
 	case *wire.Command_Send:
 		e.body = c.Send.Body
 	case *wire.Command_Edit:
@@ -155,17 +157,17 @@ type sim struct {
 	rows  actorstest.Table
 	room  *Room
 	model *model
-	told  uint64   // the last entry that members were told of
-	sent  []*Input // which may come again
-	due   int64    // when the room wants to be woken, Unix ms
+	told  uint64          // the last entry that members were told of
+	sent  []*kernel.Input // which may come again
+	due   int64           // when the room wants to be woken, Unix ms
 	trace strings.Builder
 }
 
 // bug breaks one rule.
 type bug struct {
-	out   func(*Input, *Output)     // changes what a step has returned
-	shown func(core.Rows) core.Rows // changes what it is shown
-	keeps bool                      // a room whose changes were not stored goes on
+	out   func(*kernel.Input, *kernel.Output) // changes what a step has returned
+	shown func(core.Rows) core.Rows           // changes what it is shown
+	keeps bool                                // a room whose changes were not stored goes on
 }
 
 // violation is what a run ends with that breaks a rule.
@@ -173,33 +175,33 @@ type violation string
 
 func (s *sim) fail(format string, args ...any) { panic(violation(fmt.Sprintf(format, args...))) }
 
-func (s *sim) command() *Input {
+func (s *sim) command() *kernel.Input {
 	user := []string{"ann", "bob", "bob", "eve", "eve", "zoe", ""}[s.rng.IntN(7)]
-	in := &Input{User: user, Backend: user == "", Wire: &wire.Command{}}
+	in := &kernel.Input{Caller: actorstest.As(user), Command: &wire.Command{}}
 	at, id := uint64(s.rng.IntN(len(s.model.log)+2)), fmt.Sprint(len(s.sent))
 	text := fmt.Sprintf(`"%s"`, strings.Repeat("x", s.rng.IntN(20)))
 	switch s.rng.IntN(10) {
 	case 0, 1, 2, 3, 4:
-		in.Wire.Method = &wire.Command_Send{Send: &wire.Send{ClientId: id, Body: text, ReplyTo: at}}
+		in.Command.Method = &wire.Command_Send{Send: &wire.Send{ClientId: id, Body: text, ReplyTo: at}}
 	case 5, 6:
-		in.Wire.Method = &wire.Command_Edit{Edit: &wire.Edit{ClientId: id, Offset: at, Body: text}}
+		in.Command.Method = &wire.Command_Edit{Edit: &wire.Edit{ClientId: id, Offset: at, Body: text}}
 	case 7:
-		in.Wire.Method = &wire.Command_Delete{Delete: &wire.Delete{Offset: at}}
+		in.Command.Method = &wire.Command_Delete{Delete: &wire.Delete{Offset: at}}
 		return in
 	default:
 		in.User, in.Backend = []string{"ann", "bob", "eve"}[s.rng.IntN(3)], false
-		in.Wire.Method = &wire.Command_Read{Read: &wire.Read{Offset: at}}
+		in.Command.Method = &wire.Command_Read{Read: &wire.Read{Offset: at}}
 		return in
 	}
-	copy(in.ID[:], idAt(s.now, id))
+	in.ClientID = actorstest.ClientID(s.now, id)
 	h := fnv.New64()
-	fmt.Fprint(h, in.Wire)
+	h.Write(in.Command.AppendJSON(nil))
 	in.Digest = h.Sum64()
 	s.sent = append(s.sent, in)
 	return in
 }
 
-func render(out *Output) string { return fmt.Sprint(out.Puts, out.Said, out.Reply) }
+func render(out *kernel.Output) string { return fmt.Sprint(out.Writes, entries(*out), out.Reply) }
 
 func (s *sim) shown() core.Rows {
 	if s.bug.shown != nil {
@@ -210,11 +212,11 @@ func (s *sim) shown() core.Rows {
 
 // step gives a command to both rooms, which must do the same. Now and then what they say cannot be stored, and nobody
 // hears of it.
-func (s *sim) step(in *Input) {
+func (s *sim) step(in *kernel.Input) {
 	out := s.room.Step(s.now, in, s.shown())
 	did := render(&out)
-	fmt.Fprintf(&s.trace, "%v %v\n%s\n", in.User, in.Wire, did)
-	if in.Due || out.NotDue == s.due {
+	fmt.Fprintf(&s.trace, "%v %v\n%s\n", in.User, in.Command, did)
+	if in.Timer || out.Timer.Cancel == s.due {
 		s.due = 0
 	}
 	again := Restore("team:a", s.rows, 1).Step(s.now, in, s.shown())
@@ -224,23 +226,23 @@ func (s *sim) step(in *Input) {
 	if s.bug.out != nil {
 		s.bug.out(in, &out)
 	}
-	if len(out.Puts) > 0 && s.rng.IntN(20) == 0 {
+	if len(out.Writes) > 0 && s.rng.IntN(20) == 0 {
 		if !s.bug.keeps {
 			s.room = Restore("team:a", s.rows, 1)
 		}
-		if in.Due {
+		if in.Timer {
 			s.due = s.now.UnixMilli()
 		}
 		return
 	}
-	if !in.Due {
+	if !in.Timer {
 		s.check(in, &out)
 	}
-	s.rows.Put(out.Puts)
-	if out.Due != 0 {
-		s.due = out.Due
+	s.rows.Put(out.Writes)
+	if out.Timer.At != 0 {
+		s.due = out.Timer.At
 	}
-	if !s.room.made() {
+	if !s.room.Exists() {
 		return
 	}
 	if wrong := s.model.trim(s.now, s.room.head.First); wrong != "" {
@@ -249,30 +251,30 @@ func (s *sim) step(in *Input) {
 }
 
 // check compares the outcome of a step with the rules.
-func (s *sim) check(in *Input, out *Output) {
-	id := fmt.Sprint(in.User, in.ID)
+func (s *sim) check(in *kernel.Input, out *kernel.Output) {
+	id := fmt.Sprint(in.User, in.ClientID)
 	offset, known := s.model.ids[id]
 	ok := known || s.model.allows(in)
 	if ok != (out.Reply.Code == core.OK) {
 		s.fail("the rules allow it: %v, the answer is %v", ok, out.Reply)
 	}
-	if (known || !ok) && len(out.Puts)+len(out.Said) > 0 {
+	if (known || !ok) && len(out.Writes)+len(entries(*out)) > 0 {
 		s.fail("a command that is %s changes something: %s", map[bool]string{
 			true: "known", false: "refused",
 		}[known], render(out))
 	}
 	if ok && !known {
-		if offset = s.model.apply(s.now, in); offset != 0 && in.ID != (ID{}) {
+		if offset = s.model.apply(s.now, in); offset != 0 && !in.ClientID.IsZero() {
 			s.model.ids[id] = offset
 		}
 	}
-	r := out.Reply.Wire
+	r := out.Reply.Body
 	for _, m := range []*wire.SendReply{r.GetSend(), r.GetEdit(), r.GetDelete()} {
 		if m != nil && offset != 0 && m.Offset != offset {
 			s.fail("entry %d is acknowledged as %d", offset, m.Offset)
 		}
 	}
-	for _, m := range out.Said {
+	for _, m := range entries(*out) {
 		if s.told++; m.Offset != s.told {
 			s.fail("members are told of entry %d after %d", m.Offset, s.told-1)
 		}
@@ -285,9 +287,11 @@ func (s *sim) check(in *Input, out *Output) {
 // readAll reads the log from both ends, and compares it with the rules.
 func (s *sim) readAll() {
 	ask := func(h *wire.History) *wire.HistoryReply {
-		in := &Input{User: "eve", Wire: &wire.Command{Method: &wire.Command_History{History: h}}}
+		in := &kernel.Input{
+			Caller: actorstest.As("eve"), Command: &wire.Command{Method: &wire.Command_History{History: h}},
+		}
 		out := s.room.Step(s.now, in, s.shown())
-		return out.Reply.Wire.GetHistory()
+		return out.Reply.Body.GetHistory()
 	}
 	var forward, backward, want []string
 	last := uint64(0)
@@ -325,7 +329,8 @@ func (s *sim) readAll() {
 // begin makes the room, of which there is nothing yet.
 func (s *sim) begin(bytes uint64) {
 	s.sent, s.told = nil, 1
-	s.model = &model{roles: map[string]Role{"ann": Owner, "bob": Ordinary, "eve": Ordinary}, first: 1, bytes: bytes,
+	s.model = &model{roles: map[string]schema.Role{"ann": schema.Owner, "bob": schema.Ordinary, "eve": schema.Ordinary},
+		first: 1, bytes: bytes,
 		ids: map[string]uint64{}, read: map[string]uint64{
 			"ann": 1, "bob": 1, "eve": 1,
 		}, log: []said{{from: "ann", at: s.now}}}
@@ -333,24 +338,26 @@ func (s *sim) begin(bytes uint64) {
 	make := &wire.RoomCreate{
 		Kind: "team", Members: []string{"bob", "eve"}, Settings: &wire.RoomSettings{KeepMs: &keep, KeepBytes: &bytes},
 	}
-	out := s.room.Step(s.now, &Input{
-		User: "ann", Wire: &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: make}},
+	out := s.room.Step(s.now, &kernel.Input{
+		Caller: actorstest.As("ann"), Command: &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: make}},
 	}, s.rows)
-	s.rows.Put(out.Puts)
-	s.due = out.Due
+	s.rows.Put(out.Writes)
+	s.due = out.Timer.At
 }
 
 // end ends the room, and waits until nothing is left of it.
 func (s *sim) end() {
-	for s.room.made() {
-		s.step(&Input{Backend: true, Wire: &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{}}}})
+	for s.room.Exists() {
+		s.step(&kernel.Input{
+			Caller: actorstest.As(""), Command: &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{}}},
+		})
 	}
 	for s.due != 0 {
 		s.now = time.UnixMilli(max(s.due, s.now.UnixMilli()))
-		s.step(&Input{Due: true})
+		s.step(&kernel.Input{Timer: true})
 	}
 	for at := range s.rows {
-		if at.Kind != OfSent {
+		if at.Kind != kernel.OfDedupe {
 			s.fail("a room that has ended leaves %v", at)
 		}
 	}
@@ -376,7 +383,7 @@ func simulate(seed uint64, b bug) (trace, wrong string) {
 	for i := range 120 {
 		s.now = s.now.Add(time.Duration(s.rng.IntN(3)) * time.Second)
 		for s.due != 0 && s.due <= s.now.UnixMilli() {
-			s.step(&Input{Due: true})
+			s.step(&kernel.Input{Timer: true})
 		}
 		if in := s.command(); len(s.sent) == 0 || s.rng.IntN(4) > 0 {
 			s.step(in)

@@ -3,76 +3,74 @@ package chat
 import (
 	"time"
 
+	"muster/actors/chat/schema"
+	"muster/actors/chat/unread"
 	"muster/actors/core"
+	"muster/actors/kernel"
 )
 
-// due does all that has waited for this time.
-func (s *step) due() {
-	switch {
-	case s.head.Due == 0 || s.now < s.head.Due:
-	case s.head.Ended != 0:
-		s.letGo()
+// handleTimer does the work that is due.
+func (s *Step) handleTimer() {
+	switch h := s.head; {
+	case h.MaintenanceAt == 0 || s.Now < h.MaintenanceAt:
+	case h.EndedAt != 0:
+		s.releaseMembers()
 		return
 	default:
-		s.wakeAt(s.trim(trimAtOnce))
-		s.out.Unfinished = s.head.Due == s.now+1
-		s.tellAll()
-		s.put(headRow(), &s.head)
-		return // the rows still show what was trimmed: all else is for the next step
+		h.MaintenanceAt = s.trimLog(trimsPerTimer)
+		s.Out.Unfinished = h.MaintenanceAt == s.Now+1
+		s.updateAllLists()
+		s.WriteHead()
+		return // Rows still shows the trimmed entries, so all other work waits for the next step
 	}
-	if s.marksDue != 0 && s.marksDue <= s.now {
-		s.tellTicks()
+	if tracker := &s.room.receipts; tracker.DueAt() != 0 && tracker.DueAt() <= s.Now {
+		s.Write(schema.ReceiptsRow(), tracker.Row())
+		s.Out.Publishes = append(s.Out.Publishes, tracker.Flush(s.room.id, s.Now)...)
 	}
-	s.tellReactions(nil)
-	s.endSilent()
-	s.goRound()
+	s.announceReactions(nil)
+	s.expireStreams()
+	s.runPushRound()
 }
 
-// wakeAt has the log trimmed, and members told, at a time that is yet to come; 0: there is nothing to wait for.
-func (s *step) wakeAt(at int64) { s.head.Due = at }
+// ChangesTimers reports whether the step can have changed when the room needs its next timer.
+func (s *Step) ChangesTimers() bool { return len(s.Out.Writes) > 0 || s.In.Timer }
 
-// setAlarm has the shard wake the room for the earliest of its stored times, on whichever node.
-func (s *step) setAlarm() {
-	if len(s.out.Puts) == 0 && !s.in.Due {
+// setTimer sets the stored timer to the earliest of the room's stored times and the extension's.
+func (s *Step) setTimer(next int64) {
+	if !s.ChangesTimers() {
 		return
 	}
-	next := core.Earlier(s.head.Due, s.roundDue())
-	if len(s.head.Reacted) > 0 {
-		next = core.Earlier(next, s.head.ReactedAt+tellEvery)
-	}
-	for _, g := range s.head.Growing {
-		next = core.Earlier(next, g.Ends)
-	}
-	if l := s.seats(); l != nil {
-		next = core.Earlier(next, l.Alarm())
+	h := s.head
+	next = core.Earlier(core.Earlier(next, h.MaintenanceAt), core.Earlier(unread.RoundDue(h), s.room.reactionsDue()))
+	for _, stream := range h.Streams {
+		next = core.Earlier(next, stream.EndsAt)
 	}
 	if next != 0 {
-		next = max(next, s.now+1)
+		next = max(next, s.Now+1)
 	}
-	rings := next == s.now+1 && s.head.Alarm != 0 && s.head.Alarm <= s.now && !s.in.Due // and must not be put off
-	if next == s.head.Alarm || rings {
+	// A busy room must not keep postponing a timer that is about to fire.
+	firing := next == s.Now+1 && h.Timer != 0 && h.Timer <= s.Now && !s.In.Timer
+	if next == h.Timer || firing {
 		return
 	}
-	s.out.NotDue, s.out.Due, s.head.Alarm = s.head.Alarm, next, next
-	if s.made() || s.head.Ended != 0 {
-		s.put(headRow(), &s.head)
+	if s.Out.Timer, h.Timer = (kernel.Timer{At: next, Cancel: h.Timer}), next; !s.room.Unused() {
+		s.WriteHead()
 	}
 }
 
-// Deadline implements Actor. What people wait for is on time; the alarm alone may be two seconds late.
-func (r *Room) Deadline() (time.Time, bool) {
-	at := r.roundDue()
-	if at == 0 && !r.vigil.awake {
-		at = r.last.Add(stay).UnixMilli() + 1
+// NextDeadline returns the room's Deadline in Unix ms, or 0. A resident room has no deadline for leaving memory. The
+// stored timer can fire two seconds late, so work that users wait for also has a deadline, which is punctual.
+func (r *Room) NextDeadline(resident bool) int64 {
+	at := unread.RoundDue(&r.head)
+	if at == 0 && !resident {
+		idleAt, _ := r.idle.Deadline()
+		at = idleAt.UnixMilli() + 1
 	}
-	at = core.Earlier(at, core.Earlier(r.marksDue, r.lobbyDue()))
-	if len(r.head.Reacted) > 0 {
-		at = core.Earlier(at, r.head.ReactedAt+tellEvery)
-	}
-	return time.UnixMilli(at), at != 0
+	return core.Earlier(at, core.Earlier(r.receipts.DueAt(), r.reactionsDue()))
 }
 
-// Idle implements Actor.
-func (r *Room) Idle(now time.Time) bool {
-	return r.roundDue() == 0 && !r.vigil.awake && !r.Behind(now) && r.idle.Idle(now)
-}
+// Deadline implements kernel.Actor.
+func (r *Room) Deadline() (time.Time, bool) { return time.UnixMilli(r.NextDeadline(false)), true }
+
+// Idle implements kernel.Actor.
+func (r *Room) Idle(now time.Time) bool { return unread.RoundDue(&r.head) == 0 && r.idle.Idle(now) }

@@ -6,7 +6,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
@@ -16,13 +18,13 @@ func TestKeepForever(t *testing.T) {
 	w.create("bob")
 	w.send("bob", "1", `1`)
 	out := w.set("", &wire.RoomSet{Settings: &wire.RoomSettings{KeepMs: new(uint64(wire.NoEnd))}})
-	if logged := out.Said[0].RoomChange.Settings; logged.GetKeepBytes() != wire.NoEnd {
+	if logged := entries(out)[0].RoomChange.Settings; logged.GetKeepBytes() != wire.NoEnd {
 		t.Errorf("members are told %v", logged)
 	}
-	head := &Head{}
-	w.rows.Get(headRow(), head)
+	head := &schema.Head{}
+	w.rows.Get(kernel.HeadRow(), head)
 	head.Bytes += 2 * wire.MaxKeepBytes
-	w.rows.Put([]core.Put{{Row: headRow(), Value: head}})
+	w.rows.Put([]core.Put{{Row: kernel.HeadRow(), Value: head}})
 
 	w.pass(100 * 365 * 24 * time.Hour)
 	w.send("bob", "2", `2`)
@@ -39,23 +41,23 @@ func TestKeepForever(t *testing.T) {
 }
 
 func TestClientsCannotRaiseOrUndoLimits(t *testing.T) {
-	limits := func(ms, bytes uint64, members uint32) *wire.RoomSettings {
+	settings := func(ms, bytes uint64, members uint32) *wire.RoomSettings {
 		return &wire.RoomSettings{KeepMs: &ms, KeepBytes: &bytes, MaxMembers: &members}
 	}
 	w := newWorld(t)
 	w.create()
-	highest := limits(wire.NoEnd, wire.NoEnd, wire.MaxMembers)
-	raised := limits(wire.MaxKeepMs, 5*keepBytes, 2*MaxMembers)
+	highest := settings(wire.NoEnd, wire.NoEnd, wire.MaxMembers)
+	raised := settings(wire.MaxKeepMs, 5*limits.KeepBytes, 2*limits.Members)
 	for _, c := range []struct {
 		user        string
 		asked, want *wire.RoomSettings
 	}{
-		{"ann", highest, limits(uint64(keepFor.Milliseconds()), keepBytes, MaxMembers)},
+		{"ann", highest, settings(uint64(limits.KeepFor.Milliseconds()), limits.KeepBytes, limits.Members)},
 		{"", raised, raised},
 		{"ann", raised, raised},
 		{"ann", highest, raised},
 	} {
-		got := w.set(c.user, &wire.RoomSet{Settings: c.asked}).Reply.Wire.GetRoomSet().GetSettings()
+		got := w.set(c.user, &wire.RoomSet{Settings: c.asked}).Reply.Body.GetRoomSet().GetSettings()
 		if !proto.Equal(got, c.want) {
 			t.Errorf("%q asked for %v and got %v, want %v", c.user, c.asked, got, c.want)
 		}

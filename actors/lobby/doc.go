@@ -1,19 +1,26 @@
-// Package lobby is the pure core of a lobby: who has which seat, and what happens next. It has no I/O, clock,
-// goroutine, lock, log or randomness.
+// Package lobby turns a persistent room into a lobby: a room with seats, an owner policy, phases and a game server. It
+// does no I/O.
 //
-// A lobby is a room that lasts, and takes members, log and document from package chat. This package knows nothing of
-// them: a Step changes seats and notes which, and the room makes memberships and one entry of that.
+// Package seating decides who has which seat and knows nothing about rooms. Package chat owns members, the log and the
+// document, and knows nothing about seats. This package joins the two through chat.Extension, so that seats, members
+// and one entry about both change in the same step and proposal.
 //
-// # Files
+// A room becomes a lobby through its settings at creation, so every persistent room runs as a lobby.Room. For other
+// rooms, it only rejects what would require a lobby.
 //
-//	lobby.go, lobby.proto  a lobby, its steps, and what is stored
-//	seats.go, types.go     seats are given and freed; teams and spectators
-//	join.go, data.go       who gets in; what members keep with their seats
-//	passes.go              invites, and the waiting line
-//	finding.go             its code, and its row in the list
-//	claim.go, claim.proto  seats in an exclusive group
-//	match.go               where a party went; who is awaited in a match
-//	life.go, life.proto    what a lobby is shown of the world; outages, and when it has to be awake
-//	grace.go, owner.go     members who are disconnected; who owns the lobby
-//	ready.go, launch.go    ready check and countdown; the game and its server
+// # Reading order
+//
+//	room.go      the actor, and what the shard asks it between steps
+//	step.go      one input, from start to finish
+//	members.go   the hooks that keep seats and members in agreement
+//	settings.go  the hooks for room.set
+//	commands.go  the lobby.* commands for seats and phases
+//	invites.go   reservations, invites and their notices
+//	listing.go   how a lobby is found: the list, joinable members and quick-join
+//	code.go      lobby codes, and the actor that owns one
+//	group.go     seats in an exclusive group
+//	party.go     a lobby whose members join another one together
+//	match.go     a lobby that a matchmaking queue has created
+//	server.go    the game server
+//	explain.go   counters and explanations for operators
 package lobby

@@ -1,69 +1,62 @@
 package lobby
 
 import (
+	"cmp"
 	"slices"
 
-	"muster/actors/core"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
-// Went notes where a party has gone.
-func (s *Step) Went(room string) { s.head.Went, s.head.WentAt, s.headDirty = room, uint64(s.Now), true }
-
-// Fits says why a new lobby with some settings has no seats for the players of a match.
-func Fits(settings *wire.LobbySettings, players []*Player) Refusal {
-	return (&Step{Lobby: &Lobby{}, Settings: settings}).place(wantsOf(players))
-}
-
-func wantsOf(players []*Player) (wants []Want) {
-	for _, p := range players {
-		wants = append(wants, Want{p.User, p.Type})
-	}
-	return wants
-}
-
-// Await makes a new lobby that of a match, and reserves the seats of its players.
-func (s *Step) Await(m *Match) Refusal {
-	refused := s.Give(wantsOf(m.Players), Reserved, s.Now+Hold)
-	if refused.Code == core.OK {
-		s.head.Match, s.head.Awaited = m.Shown, s.users()
-	}
-	return refused
-}
-
-// Awaited are the players of a match until all of them have come, and Pool is where they are from.
-func (l *Lobby) Awaited() (users []string, pool string) {
-	return l.head.Awaited, l.head.Match.GetPool()
-}
-
-// Missing are those of them who have no seat any more, and those who have not taken theirs.
-func (l *Lobby) Missing() (gone, late []string) {
-	for _, user := range l.head.Awaited {
-		if l.seats[user] == nil {
-			gone = append(gone, user)
-		} else if !l.Member(user) {
-			late = append(late, user)
+// openMatch creates the lobby for a match, reserves its players' seats, and reports the outcome to the queue.
+func (s *step) openMatch(pool string, m *seating.Match) {
+	news := &seating.MatchNews{What: seating.MatchNews_FAILED}
+	defaults := s.env.Defaults.GetLobby() // may differ from those on the queue's node
+	create := &wire.RoomCreate{Settings: &wire.RoomSettings{Lobby: &wire.LobbySettings{
+		Owner: cmp.Or(defaults.GetOwner(), "oldest"), // otherwise no member would ever become the owner
+	}}}
+	if !s.room.Exists() && defaults != nil && seating.Fits(defaults, m.Players).OK() &&
+		s.discardIfRejected(s.chat.Create(create)).OK() {
+		if s.Flush(); s.seats().Await(m).OK() {
+			news.What = seating.MatchNews_OPEN
 		}
 	}
-	return gone, late
+	s.sendToQueue(pool, news)
 }
 
-// Complete notes that all have come.
-func (s *Step) Complete() {
-	s.head.Match = &wire.LobbyMatch{Pool: s.head.Match.Pool, Region: s.head.Match.Region, Complete: true}
-	s.head.Awaited, s.headDirty = nil, true
-}
-
-// Decline frees the seats of players who will not come, unless it is too late for that.
-func (s *Step) Decline(users []string) {
-	for _, user := range users {
-		if slices.Contains(s.head.Awaited, user) {
-			s.Free(user, Left)
-		}
+// advanceMatch completes a match when all players have joined, and ends the lobby as soon as one loses their seat.
+func (s *step) advanceMatch() {
+	seats := s.seatStep
+	if seats == nil || !s.room.Exists() {
+		return
+	}
+	awaited, pool := seats.Awaited()
+	switch gone, late := seats.Missing(); {
+	case len(gone) > 0:
+		s.chat.End()
+	case len(awaited) > 0 && len(late) == 0:
+		seats.Complete()
+		s.sendToQueue(pool, &seating.MatchNews{What: seating.MatchNews_COMPLETE})
 	}
 }
 
-// travels adds to a status where a party went, or where a match is from.
-func (s *Step) travels(status *wire.Lobby) {
-	status.Went, status.WentAt, status.Match = s.head.Went, s.head.WentAt, s.head.Match
+// breakMatch reports to the queue that the lobby ends before all players have joined. It blames the players who caused
+// that, or else those who have not joined.
+func (s *step) breakMatch() {
+	awaited, pool := s.seats().Awaited()
+	blamed, late := s.seats().Missing()
+	switch {
+	case len(awaited) == 0:
+		return
+	case len(blamed) > 0:
+	case slices.Contains(awaited, s.caller()):
+		blamed = []string{s.caller()}
+	default:
+		blamed = late
+	}
+	s.sendToQueue(pool, &seating.MatchNews{What: seating.MatchNews_BROKEN, Out: blamed})
+}
+
+func (s *step) sendToQueue(pool string, news *seating.MatchNews) {
+	s.chat.Out.Send(seating.QueueKind, pool, &seating.Message{What: &seating.Message_MatchNews{MatchNews: news}})
 }

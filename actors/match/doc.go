@@ -1,5 +1,5 @@
 // Package match is the pure core of what spans lobbies: a user's seats in exclusive groups, and the queues of
-// matchmaking. It has no I/O, clock, goroutine, lock, log or randomness. Both are a chat.Actor.
+// matchmaking. It has no I/O, clock, goroutine, lock, log or randomness. Both are a kernel.Actor.
 //
 // # One person, one seat
 //

@@ -4,8 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"muster/actors/chat"
-	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -17,30 +16,30 @@ func (s *step) decide(m found) string {
 		t.Ticket.Room, t.Ticket.Region, t.Ticket.Type = room, m.region, m.teams[i]
 		s.put(t)
 	}
-	match := &lobby.Match{Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: m.players()}
-	s.out.Tell(chat.RoomKind, room, &chat.Told{What: &chat.Told_Match{Match: match}})
+	match := &seating.Match{Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: m.players()}
+	s.out.Send(seating.LobbyKind, room, &seating.Message{What: &seating.Message_Match{Match: match}})
 	return room
 }
 
-func (m found) players() (all []*lobby.Player) {
+func (m found) players() (all []*seating.Player) {
 	for i, t := range m.tickets {
 		for _, user := range t.Ticket.Users {
-			all = append(all, &lobby.Player{User: user, Type: m.teams[i]})
+			all = append(all, &seating.Player{User: user, Type: m.teams[i]})
 		}
 	}
 	return all
 }
 
 // news takes what the lobby of a match says.
-func (s *step) news(n *lobby.MatchNews) {
+func (s *step) news(n *seating.MatchNews) {
 	out := func(user string) bool { return slices.Contains(n.Out, user) }
 	for _, t := range s.byRoom[s.in.From] {
 		switch {
-		case n.What == lobby.MatchNews_OPEN:
+		case n.What == seating.MatchNews_OPEN:
 			s.become(t, matched)
-		case n.What == lobby.MatchNews_COMPLETE:
+		case n.What == seating.MatchNews_COMPLETE:
 			s.end(t, joined)
-		case n.What == lobby.MatchNews_FAILED:
+		case n.What == seating.MatchNews_FAILED:
 			s.end(t, failed)
 		case slices.ContainsFunc(t.Ticket.Users, out):
 			s.end(t, declined)
@@ -49,7 +48,7 @@ func (s *step) news(n *lobby.MatchNews) {
 			s.become(t, waiting)
 		}
 	}
-	if n.What != lobby.MatchNews_OPEN {
+	if n.What != seating.MatchNews_OPEN {
 		delete(s.byRoom, s.in.From)
 	}
 }

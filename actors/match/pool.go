@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/actors/core"
-	"muster/actors/lobby"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -163,18 +163,18 @@ func (p *Pool) check() error {
 			return fmt.Errorf("client: no rule uses the attribute %s", name)
 		}
 	}
-	full := make([]*lobby.Player, p.Max)
+	full := make([]*seating.Player, p.Max)
 	for i := range full {
-		full[i] = &lobby.Player{User: strconv.Itoa(i), Type: p.team(i % p.teams())}
+		full[i] = &seating.Player{User: strconv.Itoa(i), Type: p.team(i % p.teams())}
 	}
-	if r := p.seats(full); r.Code != core.OK {
+	if r := p.seats(full); !r.OK() {
 		return fmt.Errorf("a lobby of the kind %s cannot seat a full match: %s", p.Kind, r.Message)
 	}
 	return nil
 }
 
 // seats says why a new lobby of the kind has no seats for some players.
-func (p *Pool) seats(players []*lobby.Player) lobby.Refusal { return lobby.Fits(p.lobby, players) }
+func (p *Pool) seats(players []*seating.Player) kernel.Reply { return seating.Fits(p.lobby, players) }
 
 // attributes are those that a ticket must have.
 func (p *Pool) attributes() []string {

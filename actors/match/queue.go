@@ -1,21 +1,21 @@
 package match
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
 // Queue has the tickets of one pool, all in memory while there are any. It is not safe for concurrent use.
 type Queue struct {
-	chat.Stay
+	kernel.IdleTimer
 	name    string
 	pool    *Pool // nil: there is no such pool, or no longer
 	head    Head
@@ -23,7 +23,7 @@ type Queue struct {
 	byUser  map[string]*ticket
 	byRoom  map[string][]*ticket // of matches
 	pending int                  // tickets without a state
-	refused chat.Refusals
+	refused seating.Rejections
 
 	looked, next int64 // when all tickets were looked at, and will be, Unix ms
 }
@@ -40,29 +40,37 @@ func (t *ticket) free(now int64) bool {
 	return t.Ticket.State == waiting && t.Ticket.Room == "" && t.ClaimedUntil <= now
 }
 
-func headRow() core.Row            { return core.Row{Kind: chat.OfHead} }
 func ticketRow(id uint64) core.Row { return core.Row{Kind: 'Q', Offset: id} }
 
-// RestoreQueue makes a queue from its rows. It is to be given its rules by Follow.
-func RestoreQueue(name string, rows core.Rows, _ uint64) chat.Actor {
-	q := &Queue{name: name, byUser: map[string]*ticket{}, byRoom: map[string][]*ticket{}}
-	rows.Get(headRow(), &q.head)
+// Queues returns the kind of the actor that holds the tickets of one of the pools. Its ID is the pool's name, its
+// Input.Env a *seating.Party, and its Output.Effects a *Effects.
+func Queues(pools map[string]*Pool) *kernel.Kind {
+	return &kernel.Kind{
+		Name: seating.QueueKind, ByRoom: true, Messages: []proto.Message{&seating.Message{}},
+		Restore: func(name string, rows core.Rows, _ uint64) kernel.Actor {
+			return restoreQueue(name, pools[name], rows)
+		},
+	}
+}
+
+// Effects is the Output.Effects of a queue and of a seats actor.
+type Effects struct {
+	Tickets         []*wire.Ticket // the tickets that have changed, for events and metrics
+	GroupViolations int            // how often a user had more seats or tickets than the group allows; must be 0
+}
+
+func restoreQueue(name string, pool *Pool, rows core.Rows) *Queue {
+	q := &Queue{name: name, pool: pool, byUser: map[string]*ticket{}, byRoom: map[string][]*ticket{}}
+	rows.Get(kernel.HeadRow(), &q.head)
 	rows.Each(ticketRow(0), ticketRow(math.MaxUint64), func(_ core.Row, read func(proto.Message)) bool {
 		t := &ticket{}
-		read(&t.Entry)
+		if read(&t.Entry); pool != nil {
+			t.traits = pool.traitsOf(t.Ticket)
+		}
 		q.hold(t)
 		return true
 	})
 	return q
-}
-
-// Follow gives a queue the rules of its pool, if there are any.
-func (q *Queue) Follow(pools map[string]*Pool) {
-	if q.pool = pools[q.name]; q.pool != nil {
-		for _, t := range q.tickets {
-			t.traits = q.pool.traitsOf(t.Ticket)
-		}
-	}
 }
 
 func (q *Queue) hold(t *ticket) {
@@ -82,19 +90,19 @@ func (q *Queue) place(id uint64) (int, bool) {
 	return slices.BinarySearchFunc(q.tickets, id, func(t *ticket, id uint64) int { return int(t.Ticket.Id - id) })
 }
 
-// Deadline implements chat.Actor.
+// Deadline implements kernel.Actor.
 func (q *Queue) Deadline() (time.Time, bool) {
 	if len(q.tickets) == 0 {
-		return q.Stay.Deadline()
+		return q.IdleTimer.Deadline()
 	}
 	return time.UnixMilli(max(q.next, 1)), true // the first look is at once
 }
 
-// Idle implements chat.Actor.
-func (q *Queue) Idle(now time.Time) bool { return len(q.tickets) == 0 && q.Stay.Idle(now) }
+// Idle implements kernel.Actor.
+func (q *Queue) Idle(now time.Time) bool { return len(q.tickets) == 0 && q.IdleTimer.Idle(now) }
 
-// Pends reports that a command would only go on waiting.
-func (q *Queue) Pends(in *chat.Input) bool {
+// StillWaits implements kernel.Waiter.
+func (q *Queue) StillWaits(in *kernel.Input) bool {
 	t := q.byUser[in.User]
 	return t != nil && t.Ticket.State == ""
 }
@@ -102,40 +110,42 @@ func (q *Queue) Pends(in *chat.Input) bool {
 // step is one input under way.
 type step struct {
 	*Queue
-	now int64 // Unix ms
-	in  *chat.Input
-	out *chat.Output
+	now     int64 // Unix ms
+	in      *kernel.Input
+	out     *kernel.Output
+	effects Effects
 }
 
-// Step implements chat.Actor.
-func (q *Queue) Step(now time.Time, in *chat.Input, _ core.Rows) (out chat.Output) {
-	q.Use(now, in)
-	s := step{q, now.UnixMilli(), in, &out}
+// Step implements kernel.Actor.
+func (q *Queue) Step(now time.Time, in *kernel.Input, _ core.Rows) (out kernel.Output) {
+	q.Touch(now, in)
+	s := &step{Queue: q, now: now.UnixMilli(), in: in, out: &out}
+	out.Effects = &s.effects
 	numbers := q.head.Numbers
-	switch {
-	case in.Wire != nil:
+	switch m, _ := in.Message.(*seating.Message); {
+	case in.Command != nil:
 		out.Reply = s.command()
-	case in.Told.GetVerdict() != nil:
-		s.verdict(in.Told.GetVerdict())
-	case in.Told.GetMatchNews() != nil:
-		s.news(in.Told.GetMatchNews())
-	case in.Due && s.now >= q.next:
+	case m.GetVerdict() != nil:
+		s.verdict(m.GetVerdict())
+	case m.GetMatchNews() != nil:
+		s.news(m.GetMatchNews())
+	case in.Timer && s.now >= q.next:
 		s.look()
 	}
 	if s.setAlarm() || q.head.Numbers != numbers {
-		out.Puts = append(out.Puts, core.Put{Row: headRow(), Value: &q.head})
+		out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: &q.head})
 	}
 	return out
 }
 
-func (s *step) command() chat.Reply {
-	if s.in.Wire.GetQueueLeave() != nil && (s.pool != nil || len(s.tickets) > 0) {
+func (s *step) command() kernel.Reply {
+	if s.in.Command.GetQueueLeave() != nil && (s.pool != nil || len(s.tickets) > 0) {
 		return s.leave()
 	}
 	if s.pool == nil {
-		return refuse(core.NotFound, "there is no pool %s", s.name)
+		return kernel.Reject(core.NotFound, "there is no pool %s", s.name)
 	}
-	switch m := s.in.Wire.Method.(type) {
+	switch m := s.in.Command.Method.(type) {
 	case *wire.Command_QueueJoin:
 		return s.join(m.QueueJoin)
 	case *wire.Command_QueueClaim:
@@ -145,11 +155,7 @@ func (s *step) command() chat.Reply {
 	case *wire.Command_QueueRelease:
 		return s.release(m.QueueRelease)
 	}
-	return refuse(core.BadRequest, "unknown command")
-}
-
-func refuse(code core.Code, format string, args ...any) chat.Reply {
-	return chat.Reply{Code: code, Message: fmt.Sprintf(format, args...)}
+	return kernel.Reject(core.BadRequest, "unknown command")
 }
 
 // number is one that was never given, also not before the shard has lost history.
@@ -177,7 +183,7 @@ func (s *step) setAlarm() bool {
 		s.head.Alarm = s.now + wakeAfter
 	}
 	if s.head.Alarm != was {
-		s.out.NotDue, s.out.Due = was, s.head.Alarm
+		s.out.Timer = kernel.Timer{At: s.head.Alarm, Cancel: was}
 	}
 	return s.head.Alarm != was
 }
@@ -188,7 +194,7 @@ const atOnce = 500
 // look ends the tickets whose time is over, and matches the others.
 func (s *step) look() {
 	s.looked, s.next = s.now, s.now+1
-	enough := func() bool { return len(s.out.Puts)+len(s.out.Tells) >= atOnce }
+	enough := func() bool { return len(s.out.Writes)+len(s.out.Messages) >= atOnce }
 	free := make([]*ticket, 0, len(s.tickets))
 	for _, t := range slices.Clone(s.tickets) {
 		if s.expire(t); enough() {

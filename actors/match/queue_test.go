@@ -7,9 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"muster/actors/chat"
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -59,8 +62,10 @@ func TestRepeatedGrantChangesNothing(t *testing.T) {
 	w := pool("")
 	w.queue(t, "ann", "bob")
 	w.pass(time.Second)
-	grant := &lobby.Verdict{What: lobby.Verdict_GRANTED, Number: w.ticket("ann").Id}
-	w.post(name{chat.SeatsKind, "ann"}, name{chat.QueueKind, "q"}, &chat.Told{What: &chat.Told_Verdict{Verdict: grant}})
+	grant := &seating.Verdict{What: seating.Verdict_GRANTED, Number: w.ticket("ann").Id}
+	w.post(name{seating.SeatsKind, "ann"}, name{seating.QueueKind, "q"}, &seating.Message{
+		What: &seating.Message_Verdict{Verdict: grant},
+	})
 	w.settle()
 	w.wantTickets(t, matched, "ann", "bob")
 }
@@ -112,7 +117,7 @@ func TestOneTicketInAGroup(t *testing.T) {
 	if mine := Mine(w.rowsOf("ann")).Tickets; len(mine) != 1 || mine[0].Pool != "other" {
 		t.Errorf("Ann has %v", mine)
 	}
-	w.actor(name{chat.QueueKind, "other"}).kill()
+	w.actor(name{seating.QueueKind, "other"}).kill()
 	w.pass(11 * time.Second)
 	w.wantTickets(t, expired, "ann")
 	w.want(t, core.NotFound, "ann", "nowhere", queues)
@@ -120,8 +125,8 @@ func TestOneTicketInAGroup(t *testing.T) {
 
 func TestQueueIsBounded(t *testing.T) {
 	w := pool("")
-	q, in := w.wake(name{chat.QueueKind, "q"}).core, w.send("first", "q", queues).in
-	ask := func(user int) chat.Output {
+	q, in := w.wake(name{seating.QueueKind, "q"}).core, w.send("first", "q", queues).in
+	ask := func(user int) kernel.Output {
 		in.User = fmt.Sprint(user)
 		return q.Step(w.now, &in, nil)
 	}
@@ -133,14 +138,16 @@ func TestQueueIsBounded(t *testing.T) {
 	}
 	w.settle()
 	for user := maxPending; user < maxTickets; user++ {
-		granted := &chat.Told_Verdict{Verdict: &lobby.Verdict{Number: ask(user).Tells[0].What.GetHold().Number}}
-		q.Step(w.now, &chat.Input{From: in.User, Told: &chat.Told{What: granted}}, nil)
+		granted := &seating.Message_Verdict{
+			Verdict: &seating.Verdict{Number: ask(user).Messages[0].Body.(*seating.Message).GetHold().Number},
+		}
+		q.Step(w.now, &kernel.Input{From: in.User, Message: &seating.Message{What: granted}}, nil)
 	}
 	if r := ask(maxTickets).Reply; r.Code != core.Limit {
 		t.Errorf("one ticket more: %+v", r)
 	}
-	if out := q.Step(w.now, &chat.Input{Due: true}, nil); len(out.Tells) == 0 || len(out.Puts) > atOnce {
-		t.Errorf("one look makes %d matches in %d rows", len(out.Tells), len(out.Puts))
+	if out := q.Step(w.now, &kernel.Input{Timer: true}, nil); len(out.Messages) == 0 || len(out.Writes) > atOnce {
+		t.Errorf("one look makes %d matches in %d rows", len(out.Messages), len(out.Writes))
 	}
 }
 
@@ -187,9 +194,13 @@ func TestErasedUserIsInNoRow(t *testing.T) {
 	room := w.ticket("x").Room
 	w.send("ann", "game:a", `{"room.join":{"party":"party:p"}}`) // and is pending there
 	for _, to := range []name{
-		{chat.SeatsKind, "erased"}, {chat.RoomKind, "party:p"}, {chat.RoomKind, "game:a"}, {chat.RoomKind, room},
+		{seating.SeatsKind, "erased"}, {seating.LobbyKind, "party:p"}, {seating.LobbyKind, "game:a"},
+		{seating.LobbyKind, room},
 	} {
-		w.step(to, &call{in: chat.Input{From: "erased", Told: &chat.Told{What: &chat.Told_Erased{Erased: true}}}})
+		// The shard decodes the same bytes as the recipient's type.
+		data := must(proto.Marshal(&seating.Message{What: &seating.Message_Erased{Erased: true}}))
+		kind := map[string]*kernel.Kind{seating.LobbyKind: lobby.Rooms, seating.SeatsKind: UserSeats}[to.kind]
+		w.step(to, &call{in: kernel.Input{From: "erased", Message: kind.DecodeMessage(data)}})
 	}
 	w.settle()
 	w.wantSeats(t, "game:a", "bob")
@@ -217,7 +228,7 @@ func TestMatcherOutside(t *testing.T) {
 		t.Fatalf("claimed %v, then %v", c, rest)
 	}
 	ann, bob, cid, dan := c.Tickets[0].Id, c.Tickets[1].Id, c.Tickets[2].Id, rest.Tickets[0].Id
-	w.actor(name{chat.QueueKind, "q"}).kill()
+	w.actor(name{seating.QueueKind, "q"}).kill()
 	w.want(t, core.Conflict, "", "q", commit, c.Claim, ann, dan, "red")
 	w.want(t, core.BadRequest, "", "q", commit, c.Claim, ann, cid, "green")
 	room := w.want(t, core.OK, "", "q", commit, c.Claim, ann, cid, "red").GetQueueCommit().Room
@@ -326,14 +337,14 @@ func BenchmarkLook(b *testing.B) {
 		"sparse": "near=r:1", "dense": "max=10 team=red team=blue near=s:100000 near=r:1 region=eu region=us",
 	} {
 		b.Run(what, func(b *testing.B) {
-			q, all := pool(rules).wake(name{chat.QueueKind, "q"}).core.(*Queue), make([]waits, 10_000)
+			q, all := pool(rules).wake(name{seating.QueueKind, "q"}).core.(*Queue), make([]waits, 10_000)
 			for i, r := range rand.Perm(len(all)) {
 				all[i] = waits{1, 0, fmt.Sprintf(`{"r":%d,"s":%d}`, 2*r, rand.N(3000)), `{"eu":20,"us":40}`}
 			}
 			q.tickets = q.pool.ticketsOf(all)
 			for now := time.UnixMilli(0); b.Loop(); now = now.Add(time.Second) {
-				out := q.Step(now, &chat.Input{Due: true}, nil)
-				if len(out.Tells) > 0 || q.looked != now.UnixMilli() {
+				out := q.Step(now, &kernel.Input{Timer: true}, nil)
+				if len(out.Messages) > 0 || q.looked != now.UnixMilli() {
 					b.Fatal("a match, or no look")
 				}
 			}

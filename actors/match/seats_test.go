@@ -1,13 +1,13 @@
 package match
 
 import (
-	"slices"
 	"testing"
 	"time"
 
-	"muster/actors/chat"
+	"muster/actors/actorstest"
 	"muster/actors/core"
-	"muster/actors/lobby"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -103,7 +103,7 @@ func TestPendingSeatCountsAndIsGivenUp(t *testing.T) {
 	if r := w.send("eve", "game:b", join).reply; r.Code != core.Full {
 		t.Errorf("Eve is told %+v", r)
 	}
-	w.actor(name{chat.RoomKind, "game:b"}).waiting = nil // her edge has given up
+	w.actor(name{seating.LobbyKind, "game:b"}).waiting = nil // her edge has given up
 	w.tick(10 * time.Second)
 	w.settle()
 	w.wantSeats(t, "game:b", "b c d")
@@ -182,10 +182,10 @@ func TestMineHasAllThatWasAnswered(t *testing.T) {
 		for c := w.send("ann", to, command); c.reply == nil; {
 			w.carry(0)
 		}
-		mine := &call{in: chat.Input{User: "ann", Wire: &wire.Command{}}}
-		w.step(name{chat.SeatsKind, "ann"}, mine)
+		mine := &call{in: kernel.Input{Caller: actorstest.As("ann"), Command: &wire.Command{}}}
+		w.step(name{seating.SeatsKind, "ann"}, mine)
 		w.settle()
-		if has := mine.reply.Wire.GetLobbyMine(); len(has.Seats)+len(has.Tickets) != 1 {
+		if has := mine.reply.Body.GetLobbyMine(); len(has.Seats)+len(has.Tickets) != 1 {
 			t.Errorf("after %s Ann has %v", command, has)
 		}
 	}
@@ -195,13 +195,13 @@ func TestSeatsOverTheLimitAreCounted(t *testing.T) {
 	w, counted := newWorld(), 0
 	w.open(t, "game:a", "ann")
 	w.open(t, "game:b", "bob")
-	w.bug = func(_ *actor, _ *chat.Input, out *chat.Output) {
-		for _, p := range out.Puts {
-			if h, ok := p.Value.(*lobby.Holding); ok {
+	w.bug = func(_ *actor, _ *kernel.Input, out *kernel.Output) {
+		for _, p := range out.Writes {
+			if h, ok := p.Value.(*seating.Holding); ok {
 				h.Switch = false // so the old seat stays
 			}
 		}
-		if slices.Contains(out.Counts, chat.BrokenGroup) {
+		if effectsOf[Effects](out).GroupViolations > 0 {
 			counted++
 		}
 	}
@@ -215,7 +215,7 @@ func TestInviteIsUsedUpByAClaim(t *testing.T) {
 	w.open(t, "game:a", "ann")
 	w.want(t, core.OK, "ann", "game:a", `{"lobby.invite":{"users":["bob"]}}`)
 	w.want(t, core.OK, "bob", "game:a", join)
-	if invited, _ := lobby.Restore(w.actor(name{chat.RoomKind, "game:a"}).rows).Guests(); invited != nil {
+	if invited, _ := seating.Restore(w.actor(name{seating.LobbyKind, "game:a"}).rows).Guests(); invited != nil {
 		t.Errorf("%v are still invited", invited)
 	}
 }
@@ -223,7 +223,7 @@ func TestInviteIsUsedUpByAClaim(t *testing.T) {
 func TestTicketThatIsNeverGrantedEnds(t *testing.T) {
 	w := newWorld("duel:kind=game")
 	c := w.send("ann", "duel", `{"queue.join":{}}`)
-	w.tick(lobby.PendingMs * time.Millisecond) // her shard does not answer
+	w.tick(seating.PendingMs * time.Millisecond) // her shard does not answer
 	if c.reply == nil || c.reply.Code != core.Busy {
 		t.Errorf("Ann is told %+v", c.reply)
 	}

@@ -7,9 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 	"muster/cluster/injected"
 )
@@ -62,15 +63,15 @@ func (s *sim) seatsBeside(user, room string) []string {
 }
 
 // hear follows the entries of a step.
-func (s *sim) hear(a *actor, in *chat.Input, out *chat.Output) {
-	for _, t := range out.Tickets {
+func (s *sim) hear(a *actor, in *kernel.Input, out *kernel.Output) {
+	for _, t := range effectsOf[Effects](out).Tickets {
 		key := fmt.Sprint(t.Pool, t.Id)
 		if t.State == matched && s.matches[key] != "" {
 			s.fail("ticket %d has two matches", t.Id)
 		}
 		s.matches[key] = t.Room
 	}
-	for _, e := range out.Said {
+	for _, e := range effectsOf[lobby.Effects](out).Entries {
 		for _, c := range e.Members {
 			s.change(a.id, c)
 		}
@@ -80,8 +81,8 @@ func (s *sim) hear(a *actor, in *chat.Input, out *chat.Output) {
 			}
 		}
 	}
-	if r := out.Reply.Wire.GetRoomJoin(); r != nil && !out.Wait {
-		for _, c := range in.Party {
+	if r := out.Reply.Body.GetRoomJoin(); r != nil && !out.Wait {
+		for _, c := range kernel.EnvOf[lobby.Env](in).Party.Members {
 			if !slices.Contains(s.members[c.User], a.id) {
 				s.fail("only a part of the party has joined %s", a.id)
 			}
@@ -159,7 +160,7 @@ func (s *sim) rest() {
 		}
 		tickets := 0
 		for _, pool := range simPools {
-			if RestoreQueue(pool, s.actor(name{chat.QueueKind, pool}).rows, 1).(*Queue).byUser[user] != nil {
+			if restoreQueue(pool, nil, s.actor(name{seating.QueueKind, pool}).rows).byUser[user] != nil {
 				tickets++
 			}
 		}
@@ -171,7 +172,7 @@ func (s *sim) rest() {
 	}
 }
 
-func simulate(seed uint64, bug func(*actor, *chat.Input, *chat.Output)) string {
+func simulate(seed uint64, bug func(*actor, *kernel.Input, *kernel.Output)) string {
 	s := &sim{
 		world: pool("max=4 min=4..2 widen_ms=2000 team=red team=blue"), rnd: rand.New(rand.NewPCG(seed, 0)),
 		members: map[string][]string{}, left: map[string]bool{}, matches: map[string]string{},
@@ -197,7 +198,7 @@ func simulate(seed uint64, bug func(*actor, *chat.Input, *chat.Output)) string {
 	}
 	s.rest()
 	for _, pool := range simPools {
-		if a := s.actor(name{chat.QueueKind, pool}); len(a.rows) > 1 || a.alarm != 0 {
+		if a := s.actor(name{seating.QueueKind, pool}); len(a.rows) > 1 || a.alarm != 0 {
 			s.fail("something is left of the tickets of %s", pool)
 		}
 	}
@@ -213,7 +214,7 @@ func TestSim(t *testing.T) {
 	}
 }
 
-func defect(name, in, by string, bug func(*actor, *chat.Input, *chat.Output)) injected.Bug {
+func defect(name, in, by string, bug func(*actor, *kernel.Input, *kernel.Output)) injected.Bug {
 	return injected.Bug{Name: name, In: in, By: by, Within: 100, Sample: 50,
 		Try: func(_ *testing.T, seed uint64) (checker, said string) {
 			if said := simulate(seed, bug); said != "" {
@@ -223,45 +224,47 @@ func defect(name, in, by string, bug func(*actor, *chat.Input, *chat.Output)) in
 		}}
 }
 
-func untold(lost func(*chat.Told) bool) func(*actor, *chat.Input, *chat.Output) {
-	return func(_ *actor, _ *chat.Input, out *chat.Output) {
-		out.Tells = slices.DeleteFunc(out.Tells, func(t chat.Tell) bool { return lost(t.What) })
+func untold(lost func(*seating.Message) bool) func(*actor, *kernel.Input, *kernel.Output) {
+	return func(_ *actor, _ *kernel.Input, out *kernel.Output) {
+		out.Messages = slices.DeleteFunc(out.Messages, func(m kernel.Message) bool { return lost(asSeating(m.Body)) })
 	}
 }
 
 var defects = []injected.Bug{
-	defect("old seat not released", "seats", "one person, one seat", untold(func(t *chat.Told) bool {
-		return t.GetVerdict().GetWhat() == lobby.Verdict_REPLACED
+	defect("old seat not released", "seats", "one person, one seat", untold(func(t *seating.Message) bool {
+		return t.GetVerdict().GetWhat() == seating.Verdict_REPLACED
 	})),
 	defect("old seat released too early", "seats", "a switch leaves a seat",
-		func(a *actor, in *chat.Input, out *chat.Output) {
-			s, h := &seating{holdsOf(a.rows), out}, hold{in.Told.GetHold(), in.From}
+		func(a *actor, in *kernel.Input, out *kernel.Output) {
+			s, h := &seatsStep{all: holdsOf(a.rows), out: out}, hold{asSeating(in.Message).GetHold(), in.From}
 			if h.GetSwitch() && h.Ticket == nil && h.Most == 1 {
 				for _, old := range taken(s.rivals(h)) {
-					s.release(old, lobby.Verdict_REPLACED)
+					s.release(old, seating.Verdict_REPLACED)
 				}
 			}
 		}),
 	defect("freed seat not reported", "lobby", "a user knows its seats",
-		untold(func(t *chat.Told) bool {
-			return t.GetHold().GetStage() == lobby.Holding_FREED && t.GetHold().Ticket == nil
+		untold(func(t *seating.Message) bool {
+			return t.GetHold().GetStage() == seating.Holding_FREED && t.GetHold().Ticket == nil
 		})),
 	defect("join returns with seats pending", "lobby", "a party is whole",
-		func(_ *actor, in *chat.Input, out *chat.Output) {
-			if out.Wait && in.Wire.GetRoomJoin() != nil {
-				out.Wait, out.Reply.Wire = false, &wire.Reply{Body: &wire.Reply_RoomJoin{RoomJoin: &wire.RoomState{}}}
+		func(_ *actor, in *kernel.Input, out *kernel.Output) {
+			if out.Wait && in.Command.GetRoomJoin() != nil {
+				out.Wait, out.Reply.Body = false, &wire.Reply{Body: &wire.Reply_RoomJoin{RoomJoin: &wire.RoomState{}}}
 			}
 		}),
-	defect("queue timer not stored", "queue", "tickets end", func(a *actor, _ *chat.Input, out *chat.Output) {
-		if a.kind == chat.QueueKind {
-			out.Due = 0
+	defect("queue timer not stored", "queue", "tickets end", func(a *actor, _ *kernel.Input, out *kernel.Output) {
+		if a.kind == seating.QueueKind {
+			out.Timer.At = 0
 		}
 	}),
 	defect("match announced but not stored", "queue", "a ticket has one match",
-		func(a *actor, in *chat.Input, out *chat.Output) {
-			if a.kind == chat.QueueKind && (in.Due || in.Told.GetMatchNews() != nil) {
-				out.Puts = slices.DeleteFunc(out.Puts, func(p core.Put) bool { return p.Kind != 0 && p.Value != nil })
-				out.Puts = append(out.Puts, core.Put{Row: headRow(), Value: &a.core.(*Queue).head})
+		func(a *actor, in *kernel.Input, out *kernel.Output) {
+			if a.kind == seating.QueueKind && (in.Timer || asSeating(in.Message).GetMatchNews() != nil) {
+				out.Writes = slices.DeleteFunc(out.Writes, func(p core.Put) bool {
+					return p.Kind != 0 && p.Value != nil
+				})
+				out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: &a.core.(*Queue).head})
 			}
 		}),
 }

@@ -6,9 +6,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors/chat"
 	"muster/actors/core"
-	"muster/actors/lobby"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -36,37 +36,37 @@ const (
 )
 
 // join makes a ticket for the caller, or its party. The answer waits until it is granted.
-func (s *step) join(m *wire.QueueJoin) chat.Reply {
-	if r, known := s.refused[s.in.User]; known && s.in.Waited {
+func (s *step) join(m *wire.QueueJoin) kernel.Reply {
+	if r, known := s.refused[s.in.User]; known && s.in.Resumed {
 		return r
 	}
 	t := s.byUser[s.in.User]
 	if t == nil || m.Party != t.Ticket.Party {
-		if s.in.Waited { // two that wait would replace each other for ever
-			return refuse(core.Busy, "the ticket ended before it entered the queue")
+		if s.in.Resumed { // two that wait would replace each other for ever
+			return kernel.Reject(core.Busy, "the ticket ended before it entered the queue")
 		}
-		if r := s.add(m); r.Code != core.OK {
+		if r := s.add(m); !r.OK() {
 			return r
 		}
 		t = s.byUser[s.in.User]
 	}
 	s.out.Wait = t.Ticket.State == ""
-	return chat.Reply{Wire: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown(t)}}}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown(t)}}}
 }
 
-func (s *step) add(m *wire.QueueJoin) chat.Reply {
-	users := s.in.Companions()
+func (s *step) add(m *wire.QueueJoin) kernel.Reply {
+	users := kernel.EnvOf[seating.Party](s.in).With(s.in.User)
 	all, badAttributes := s.pool.attributesOf(users, m.Attributes, s.in.Backend)
 	pings, badRegions := s.pool.regionsOf(m.Regions)
 	switch bad := cmp.Or(badAttributes, badRegions); {
 	case bad != nil:
-		return refuse(core.BadRequest, "queue.join.%v", bad)
+		return kernel.Reject(core.BadRequest, "queue.join.%v", bad)
 	case len(users) > s.pool.teamSize():
-		return refuse(core.Full, "the pool accepts parties of at most %d", s.pool.teamSize())
+		return kernel.Reject(core.Full, "the pool accepts parties of at most %d", s.pool.teamSize())
 	case len(s.tickets) >= maxTickets:
-		return refuse(core.Limit, "a pool can have at most %d tickets", maxTickets)
+		return kernel.Reject(core.Limit, "a pool can have at most %d tickets", maxTickets)
 	case s.pending >= maxPending:
-		return refuse(core.Busy, "too many users are waiting to join")
+		return kernel.Reject(core.Busy, "too many users are waiting to join")
 	}
 	t := &ticket{Entry: Entry{Ticket: &wire.Ticket{
 		Pool: s.name, Party: m.Party, Attributes: all.String(), Regions: pings.String(),
@@ -74,7 +74,7 @@ func (s *step) add(m *wire.QueueJoin) chat.Reply {
 	}}}
 	for _, u := range users {
 		if s.byUser[u.User] != nil && !m.Switch {
-			return chat.Elsewhere(u.User, "pool", s.name)
+			return seating.RejectElsewhere(u.User, "pool", s.name)
 		}
 		t.Ticket.Users = append(t.Ticket.Users, u.User)
 	}
@@ -85,20 +85,20 @@ func (s *step) add(m *wire.QueueJoin) chat.Reply {
 	}
 	t.Ticket.Id, t.Awaited, t.traits = s.number(), slices.Clone(t.Ticket.Users), s.pool.traitsOf(t.Ticket)
 	s.hold(t)
-	s.refused.Forget(t.Ticket.Users)
+	s.refused.Clear(t.Ticket.Users)
 	s.put(t)
-	s.tell(t, &lobby.Holding{Group: s.pool.Group, Most: 1, Switch: m.Switch})
-	return chat.Reply{}
+	s.tell(t, &seating.Holding{Group: s.pool.Group, Most: 1, Switch: m.Switch})
+	return kernel.Reply{}
 }
 
 // verdict takes what a user's side says of a ticket.
-func (s *step) verdict(v *lobby.Verdict) {
+func (s *step) verdict(v *seating.Verdict) {
 	t := s.byUser[s.in.From]
 	if t == nil || t.Ticket.Id != v.Number {
 		return
 	}
 	switch v.What {
-	case lobby.Verdict_GRANTED:
+	case seating.Verdict_GRANTED:
 		if !slices.Contains(t.Awaited, s.in.From) {
 			return // a restore can repeat a grant
 		}
@@ -109,19 +109,19 @@ func (s *step) verdict(v *lobby.Verdict) {
 		} else {
 			s.put(t)
 		}
-	case lobby.Verdict_REPLACED:
+	case seating.Verdict_REPLACED:
 		s.withdraw(t, replaced)
-	case lobby.Verdict_LEFT:
+	case seating.Verdict_LEFT:
 		if t.Ticket.State != matched { // else a lobby that has queued as one is on its way to the match
 			s.withdraw(t, left)
 		}
 	default:
-		s.refused.Note(t.Ticket.Users, s.in.From, "pool", v)
+		s.refused.Record(t.Ticket.Users, s.in.From, "pool", v)
 		s.end(t, failed)
 	}
 }
 
-func (s *step) leave() chat.Reply {
+func (s *step) leave() kernel.Reply {
 	switch t := s.byUser[s.in.User]; {
 	case t == nil:
 	case t.Ticket.State == matched:
@@ -129,12 +129,12 @@ func (s *step) leave() chat.Reply {
 	default:
 		s.withdraw(t, left)
 	}
-	return chat.Reply{}
+	return kernel.Reply{}
 }
 
 // expire ends a ticket whose time is over. The lobby of a match has a time of its own, and so has a matcher's claim.
 func (s *step) expire(t *ticket) {
-	late := t.Ticket.State == "" && s.now >= int64(t.Ticket.Since)+lobby.PendingMs
+	late := t.Ticket.State == "" && s.now >= int64(t.Ticket.Since)+seating.PendingMs
 	if late || t.free(s.now) && s.now >= int64(t.Ticket.Until) {
 		s.end(t, expired)
 	}
@@ -144,8 +144,8 @@ func (s *step) expire(t *ticket) {
 func (s *step) withdraw(t *ticket, reason string) {
 	if room := t.Ticket.Room; room != "" {
 		s.byRoom[room] = slices.DeleteFunc(s.byRoom[room], func(o *ticket) bool { return o == t })
-		news := &lobby.MatchNews{What: lobby.MatchNews_BROKEN, Out: t.Ticket.Users}
-		s.out.Tell(chat.RoomKind, room, &chat.Told{What: &chat.Told_MatchNews{MatchNews: news}})
+		news := &seating.MatchNews{What: seating.MatchNews_BROKEN, Out: t.Ticket.Users}
+		s.out.Send(seating.LobbyKind, room, &seating.Message{What: &seating.Message_MatchNews{MatchNews: news}})
 	}
 	s.end(t, reason)
 }
@@ -162,8 +162,8 @@ func (s *step) end(t *ticket, reason string) {
 	} else {
 		s.pending--
 	}
-	s.out.Puts = append(s.out.Puts, core.Put{Row: ticketRow(t.Ticket.Id)})
-	s.tell(t, &lobby.Holding{Stage: lobby.Holding_FREED})
+	s.out.Writes = append(s.out.Writes, core.Put{Row: ticketRow(t.Ticket.Id)})
+	s.tell(t, &seating.Holding{Stage: seating.Holding_FREED})
 }
 
 // become stores another state of a ticket, and tells its users.
@@ -173,20 +173,20 @@ func (s *step) become(t *ticket, state string) {
 	}
 	s.put(t)
 	s.report(t)
-	s.tell(t, &lobby.Holding{Stage: lobby.Holding_TAKEN})
+	s.tell(t, &seating.Holding{Stage: seating.Holding_TAKEN})
 }
 
 func (s *step) put(t *ticket) {
-	s.out.Puts = append(s.out.Puts, core.Put{Row: ticketRow(t.Ticket.Id), Value: &t.Entry})
+	s.out.Writes = append(s.out.Writes, core.Put{Row: ticketRow(t.Ticket.Id), Value: &t.Entry})
 }
 
 // report tells the application, and the operator's metrics.
-func (s *step) report(t *ticket) { s.out.Tickets = append(s.out.Tickets, shown(t)) }
+func (s *step) report(t *ticket) { s.effects.Tickets = append(s.effects.Tickets, shown(t)) }
 
-func (s *step) tell(t *ticket, h *lobby.Holding) {
+func (s *step) tell(t *ticket, h *seating.Holding) {
 	h.Number, h.Ticket = t.Ticket.Id, shown(t)
 	for _, user := range t.Ticket.Users {
-		s.out.Tell(chat.SeatsKind, user, &chat.Told{What: &chat.Told_Hold{Hold: h}})
+		s.out.Send(seating.SeatsKind, user, &seating.Message{What: &seating.Message_Hold{Hold: h}})
 	}
 }
 

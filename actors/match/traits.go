@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"muster/actors/chat"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -30,7 +30,7 @@ func (a attributes) String() string {
 
 // attributesOf are those of a new ticket. The application's count before those of tokens, and these before what the
 // client says, which counts only where the pool lets it.
-func (p *Pool) attributesOf(users []chat.Companion, given string, backend bool) (attributes, error) {
+func (p *Pool) attributesOf(users []seating.Companion, given string, backend bool) (attributes, error) {
 	all, said := ofAll(users), parse(given)
 	for _, name := range slices.Sorted(maps.Keys(said)) {
 		switch {
@@ -54,7 +54,7 @@ func (p *Pool) attributesOf(users []chat.Companion, given string, backend bool) 
 }
 
 // ofAll is what the tokens of all users say: the mean of numbers, and texts in which they agree.
-func ofAll(users []chat.Companion) attributes {
+func ofAll(users []seating.Companion) attributes {
 	all := parse(users[0].Attributes)
 	for i, u := range users[1:] {
 		own := parse(u.Attributes)

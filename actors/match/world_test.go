@@ -12,8 +12,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/actorstest"
-	"muster/actors/chat"
 	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -30,15 +32,15 @@ type world struct {
 	pushed map[string][]*wire.Ticket // by user
 
 	here  func(user string) bool // in any lobby; nil: not known
-	bug   func(a *actor, in *chat.Input, out *chat.Output)
-	watch func(a *actor, in *chat.Input, out *chat.Output)
+	bug   func(a *actor, in *kernel.Input, out *kernel.Output)
+	watch func(a *actor, in *kernel.Input, out *kernel.Output)
 }
 
 type name struct{ kind, id string }
 
 type actor struct {
 	name
-	core    chat.Actor // nil: it is read from its rows when it is needed
+	core    kernel.Actor // nil: it is read from its rows when it is needed
 	rows    actorstest.Table
 	alarm   int64
 	waiting []*call
@@ -46,14 +48,15 @@ type actor struct {
 
 // call is a command, and its answer once there is one.
 type call struct {
-	in    chat.Input
-	reply *chat.Reply
+	in    kernel.Input
+	party seating.Party
+	reply *kernel.Reply
 }
 
 // tells are on their way from one actor to another.
 type tells struct {
 	from, to name
-	told     []*chat.Told
+	told     []proto.Message
 }
 
 // Nobody enters here, so seats would be lost for want of a session.
@@ -78,6 +81,20 @@ func newWorld(pools ...string) *world {
 	return w
 }
 
+// effectsOf returns the effects of a step, which are empty if its actor has effects of another type.
+func effectsOf[T any](out *kernel.Output) *T {
+	if e, ok := out.Effects.(*T); ok {
+		return e
+	}
+	return new(T)
+}
+
+// asSeating returns nil for a message that is not about seats.
+func asSeating(body proto.Message) *seating.Message {
+	m, _ := body.(*seating.Message)
+	return m
+}
+
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
@@ -99,13 +116,12 @@ func (w *world) wake(n name) *actor {
 	a := w.actor(n)
 	switch {
 	case a.core != nil:
-	case n.kind == chat.RoomKind:
-		a.core = chat.RestoreRoom(n.id, a.rows, 1)
-	case n.kind == chat.SeatsKind:
-		a.core = RestoreSeats(n.id, a.rows, 1)
+	case n.kind == seating.LobbyKind:
+		a.core = lobby.Restore(n.id, a.rows, 1)
+	case n.kind == seating.SeatsKind:
+		a.core = UserSeats.Restore(n.id, a.rows, 1)
 	default:
-		a.core = RestoreQueue(n.id, a.rows, 1)
-		a.core.(*Queue).Follow(w.pools)
+		a.core = Queues(w.pools).Restore(n.id, a.rows, 1)
 	}
 	return a
 }
@@ -115,25 +131,30 @@ func (a *actor) kill() { a.core, a.waiting = nil, nil }
 
 func (w *world) step(to name, c *call) {
 	a := w.wake(to)
-	c.in.Defaults, c.in.World.Here = w.kinds[wire.KindOf(to.id)], w.here
+	if c.in.Env = &c.party; to.kind == seating.LobbyKind {
+		env := &lobby.Env{Party: c.party}
+		c.in.Env, env.Defaults, env.World.Here = env, w.kinds[wire.KindOf(to.id)], w.here
+	}
 	out := a.core.Step(w.now, &c.in, a.rows)
 	if w.bug != nil {
 		w.bug(a, &c.in, &out)
 	}
-	if slices.Contains(out.Counts, chat.BrokenGroup) && w.bug == nil {
+	if effectsOf[Effects](&out).GroupViolations > 0 && w.bug == nil {
 		panic(fmt.Sprint(to.id, " counts too many seats: ", holdsOf(a.rows)))
 	}
-	a.rows.Put(out.Puts)
-	if out.Due != 0 || out.NotDue != 0 {
-		a.alarm = out.Due
+	a.rows.Put(out.Writes)
+	if out.Timer.At != 0 || out.Timer.Cancel != 0 {
+		a.alarm = out.Timer.At
 	}
-	if len(out.Puts) > 0 || c.in.Told != nil { // tells are kept with a row
-		for _, t := range out.Tells {
-			w.post(to, name{t.To.Kind, t.To.User}, t.What)
+	if len(out.Writes) > 0 || c.in.Message != nil { // tells are kept with a row
+		for _, t := range out.Messages {
+			w.post(to, name{t.To.Kind, t.To.User}, t.Body)
 		}
 	}
-	if t := out.Alone.GetTicket(); t != nil {
-		w.pushed[to.id] = append(w.pushed[to.id], t)
+	for _, p := range out.Publishes {
+		if t := p.Push.GetTicket(); t != nil {
+			w.pushed[p.Users[0]] = append(w.pushed[p.Users[0]], t)
+		}
 	}
 	if w.watch != nil {
 		w.watch(a, &c.in, &out)
@@ -142,18 +163,18 @@ func (w *world) step(to name, c *call) {
 		a.waiting = append(a.waiting, c)
 		return
 	}
-	if c.reply = &out.Reply; c.in.Wire == nil {
+	if c.reply = &out.Reply; c.in.Command == nil {
 		waiting := a.waiting
 		a.waiting = nil
 		for _, c := range waiting {
-			c.in.Waited = true
+			c.in.Resumed = true
 			w.step(to, c)
 		}
 	}
 }
 
-func (w *world) post(from, to name, told *chat.Told) {
-	if !slices.Contains([]string{chat.RoomKind, chat.SeatsKind, chat.QueueKind}, to.kind) {
+func (w *world) post(from, to name, told proto.Message) {
+	if !slices.Contains([]string{seating.LobbyKind, seating.SeatsKind, seating.QueueKind}, to.kind) {
 		return
 	}
 	i := slices.IndexFunc(w.lines, func(l *tells) bool { return l.from == from && l.to == to })
@@ -170,7 +191,7 @@ func (w *world) carry(i int) {
 	if l.told = l.told[1:]; len(l.told) == 0 {
 		w.lines = slices.Delete(w.lines, i, i+1)
 	}
-	w.step(l.to, &call{in: chat.Input{From: l.from.id, Told: told}})
+	w.step(l.to, &call{in: kernel.Input{From: l.from.id, Message: told}})
 }
 
 func (w *world) settle() {
@@ -192,7 +213,7 @@ func (w *world) tick(d time.Duration) {
 			due = due || at.UnixNano() != 0 && !at.After(w.now) // to a shard 0 is never
 		}
 		if due {
-			w.step(a.name, &call{in: chat.Input{Due: true}})
+			w.step(a.name, &call{in: kernel.Input{Timer: true}})
 		}
 	}
 }
@@ -206,19 +227,21 @@ func (w *world) pass(d time.Duration) {
 
 // send gives a command in JSON to a room or a queue, as an edge would. The application is the user "".
 func (w *world) send(user, to, command string) *call {
-	c := &call{in: chat.Input{User: user, Backend: user == "", Wire: &wire.Command{}, Attributes: w.tokens[user]}}
-	must(0, wire.Decode([]byte(command), c.in.Wire))
-	if party := c.in.Wire.GetRoomJoin().GetParty() + c.in.Wire.GetQueueJoin().GetParty(); party != "" {
-		var r chat.Reply
-		if c.in.Party, r = chat.Party(party, w.actor(name{chat.RoomKind, party}).rows, &c.in); r.Code != core.OK {
+	c := &call{in: kernel.Input{Caller: actorstest.As(user), Command: &wire.Command{}}}
+	c.party.Attributes = w.tokens[user]
+	must(0, wire.Decode([]byte(command), c.in.Command))
+	if party := c.in.Command.GetRoomJoin().GetParty() + c.in.Command.GetQueueJoin().GetParty(); party != "" {
+		var r kernel.Reply
+		if c.party.Members, r = lobby.PartyMembers(party, w.actor(name{seating.LobbyKind, party}).rows,
+			c.in.Caller); !r.OK() {
 			c.reply = &r
 			return c
 		}
 	}
 	if strings.Contains(to, ":") {
-		w.step(name{chat.RoomKind, to}, c)
+		w.step(name{seating.LobbyKind, to}, c)
 	} else {
-		w.step(name{chat.QueueKind, to}, c)
+		w.step(name{seating.QueueKind, to}, c)
 	}
 	return c
 }
@@ -231,7 +254,7 @@ func (w *world) want(t *testing.T, code core.Code, user, to, command string, arg
 	if w.settle(); c.reply == nil || c.reply.Code != code {
 		t.Fatalf("%s to %s, %s: %+v, want the code %d", user, to, command, c.reply, code)
 	}
-	return c.reply.Wire
+	return c.reply.Body
 }
 
 func (w *world) wantElsewhere(t *testing.T, user, to, command, data string) {
@@ -244,9 +267,11 @@ func (w *world) wantElsewhere(t *testing.T, user, to, command, data string) {
 
 // lobby is a lobby as its rows have it; nil: there is none.
 func (w *world) lobby(room string) *wire.Lobby {
-	rows := w.actor(name{chat.RoomKind, room}).rows
-	get := &chat.Input{Backend: true, Wire: &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}}}}
-	return chat.RestoreRoom(room, rows, 1).Step(w.now, get, rows).Reply.Wire.GetRoomGet().GetLobby()
+	rows := w.actor(name{seating.LobbyKind, room}).rows
+	get := &kernel.Input{
+		Caller: actorstest.As(""), Command: &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{}}},
+	}
+	return lobby.Restore(room, rows, 1).Step(w.now, get, rows).Reply.Body.GetRoomGet().GetLobby()
 }
 
 // seats says who has a seat there, with what else there is to say than that it is taken.
@@ -268,7 +293,9 @@ func (w *world) wantSeats(t *testing.T, room, want string) {
 	}
 }
 
-func (w *world) rowsOf(user string) actorstest.Table { return w.actor(name{chat.SeatsKind, user}).rows }
+func (w *world) rowsOf(user string) actorstest.Table {
+	return w.actor(name{seating.SeatsKind, user}).rows
+}
 
 // ticket is what a user was pushed last.
 func (w *world) ticket(user string) *wire.Ticket {

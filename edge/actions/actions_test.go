@@ -14,6 +14,7 @@ import (
 
 	"muster/actors/actorstest"
 	"muster/actors/chat"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -43,7 +44,7 @@ func (r *rig) set(fault *bool, to bool) { r.mu.Lock(); defer r.mu.Unlock(); *fau
 func (r *rig) call(_ context.Context, up *link.Up) (*link.Down, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	act, in := up.GetAct(), &chat.Input{Backend: true, Wire: up.GetAct().GetCommand()}
+	act, in := up.GetAct(), &kernel.Input{Caller: kernel.Caller{Backend: true}, Command: up.GetAct().GetCommand()}
 	if r.upgrades || up.Shard != link.ShardOf(act.App, link.KindRoom, act.Room) || wire.ValidRoom(act.Room) {
 		r.t.Errorf("sent too early, to the wrong shard, or to a room that others can name: %v", up)
 	}
@@ -54,12 +55,12 @@ func (r *rig) call(_ context.Context, up *link.Up) (*link.Down, error) {
 		r.rows[act.App] = actorstest.Table{}
 	}
 	rows := r.rows[act.App]
-	copy(in.ID[:], act.Id)
-	out := chat.RestoreRoom(act.Room, rows, 1).Step(time.Now(), in, rows)
-	if rows.Put(out.Puts); r.deaf {
+	copy(in.ClientID[:], act.Id)
+	out := chat.Restore(act.Room, rows, 1).Step(time.Now(), in, rows)
+	if rows.Put(out.Writes); r.deaf {
 		return nil, errors.New("no answer")
 	}
-	reply := out.Reply.Wire
+	reply := out.Reply.Body
 	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Code: link.Code(out.Reply.Code), Reply: reply}}}, nil
 }
 

@@ -15,8 +15,10 @@ import (
 
 	"muster/actors/actorstest"
 	"muster/actors/chat"
-	"muster/actors/core"
+	"muster/actors/conversations"
+	"muster/actors/kernel"
 	"muster/actors/link"
+	"muster/actors/lobby"
 	"muster/actors/match"
 	"muster/actors/presence"
 	"muster/actors/row"
@@ -72,7 +74,9 @@ func (f *fakeCore) happen(app, user, typ string, at int64, json string) {
 	if s.first == 0 {
 		s.first = s.last
 	}
-	s.events = append(s.events, &link.Event{Seq: s.last, App: app, User: user, Type: typ, At: at, Json: json, Generation: s.generation})
+	s.events = append(s.events, &link.Event{
+		Seq: s.last, App: app, User: user, Type: typ, At: at, Json: json, Generation: s.generation,
+	})
 }
 
 func (f *fakeCore) stream(user string) *stream {
@@ -129,13 +133,16 @@ func (f *fakeCore) act(a *link.Act) *link.Acted {
 			offset = 44
 			f.seen[id] = offset
 		}
-		v.Published = &link.Published{Epoch: 0x9f00000000000001, Offset: offset, At: 1_800_000_000_000, Duplicate: known}
+		v.Published = &link.Published{
+			Epoch: 0x9f00000000000001, Offset: offset, At: 1_800_000_000_000, Duplicate: known,
+		}
 	}
 	return v
 }
 
 func newFake(t testing.TB) *fakeCore {
-	return &fakeCore{t: t, users: map[presence.Key]*link.View{}, down: map[uint32]error{}, settle: map[uint32]bool{}, refused: map[string]link.Code{}, full: map[string]int{}, seen: map[[2]string]uint64{},
+	return &fakeCore{t: t, users: map[presence.Key]*link.View{}, down: map[uint32]error{}, settle: map[uint32]bool{},
+		refused: map[string]link.Code{}, full: map[string]int{}, seen: map[[2]string]uint64{},
 		lasting: map[string]actorstest.Table{}}
 }
 
@@ -183,9 +190,12 @@ func (f *fakeCore) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 		push := &wire.Push{}
 		for _, room := range body.Follow.Rooms {
 			f.mine(up.Shard, body.Follow.App, link.KindRoom, room)
-			push.Conversations = append(push.Conversations, chat.Restore(room, f.rows(room), 1).Conversation(body.Follow.User, f.rows(room)))
+			push.Conversations = append(push.Conversations,
+				chat.Restore(room, f.rows(room), 1).Conversation(body.Follow.User, f.rows(room)))
 		}
-		down.Body = &link.Down_Following{Following: &link.Following{App: body.Follow.App, User: body.Follow.User, Push: push}}
+		down.Body = &link.Down_Following{
+			Following: &link.Following{App: body.Follow.App, User: body.Follow.User, Push: push},
+		}
 	case *link.Up_Room:
 		f.mine(up.Shard, body.Room.App, link.KindRoom, body.Room.Room)
 		down.Body = &link.Down_Room{Room: f.room(body.Room)}
@@ -204,35 +214,35 @@ func (f *fakeCore) rows(id string) actorstest.Table {
 
 // tell gives a command to a room that lasts, or to a list of conversations, at the time in its client id.
 func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Acted {
-	in := &chat.Input{User: a.User, Backend: a.Session == "", Wire: a.GetCommand()}
+	in := &kernel.Input{Caller: kernel.Caller{User: a.User, Backend: a.Session == ""}, Command: a.GetCommand()}
 	now := time.UnixMilli(1_800_000_000_000)
-	if copy(in.ID[:], a.Id) > 0 {
-		now = row.IDTime(in.ID)
+	if copy(in.ClientID[:], a.Id) > 0 {
+		now = row.IDTime(in.ClientID)
 	}
-	var out chat.Output
+	var out kernel.Output
 	if a.Room == "duel" {
 		f.mine(shard, a.App, link.KindRoom, a.Room)
 		out = f.queue(now, in)
-	} else if in.Wire.GetLobbyMine() != nil {
+	} else if in.Command.GetLobbyMine() != nil {
 		f.mine(shard, a.App, link.KindUser, a.User)
-		out = f.step(match.RestoreSeats, "seats of "+a.User, now, in)
+		out = f.step(match.UserSeats, "seats of "+a.User, now, in)
 	} else if a.List {
 		f.mine(shard, a.App, link.KindUser, a.User)
-		out = f.step(chat.RestoreList, "list of "+a.User, now, in)
+		out = f.step(conversations.Lists, "list of "+a.User, now, in)
 	} else {
 		f.mine(shard, a.App, link.KindRoom, a.Room)
-		out = f.step(chat.RestoreRoom, a.Room, now, in)
+		out = f.step(lobby.Rooms, a.Room, now, in)
 	}
-	for _, t := range out.Tells {
-		f.step(chat.RestoreList, "list of "+t.To.User, now, &chat.Input{From: a.Room, Told: t.What})
+	for _, t := range out.Messages {
+		f.step(conversations.Lists, "list of "+t.To.User, now, &kernel.Input{From: a.Room, Message: t.Body})
 	}
 	r := out.Reply
-	return &link.Acted{Code: link.Code(r.Code), Message: r.Message, Reply: r.Wire, Refused: r.Refused}
+	return &link.Acted{Code: link.Code(r.Code), Message: r.Message, Reply: r.Body, Refused: r.Refused}
 }
 
-func (f *fakeCore) step(restore func(string, core.Rows, uint64) chat.Actor, id string, now time.Time, in *chat.Input) chat.Output {
-	out := restore(id, f.rows(id), 1).Step(now, in, f.rows(id))
-	f.rows(id).Put(out.Puts)
+func (f *fakeCore) step(kind *kernel.Kind, id string, now time.Time, in *kernel.Input) kernel.Output {
+	out := kind.Restore(id, f.rows(id), 1).Step(now, in, f.rows(id))
+	f.rows(id).Put(out.Writes)
 	return out
 }
 

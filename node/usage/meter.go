@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/clients/wire"
@@ -133,13 +135,13 @@ func (s *scan) skipScan(all row.Range, visit func(key, value []byte) (skip row.R
 
 // countRooms reads the head of each room, which is its first row.
 func (s *scan) countRooms() error {
-	var head chat.Head
+	var head schema.Head
 	err := s.skipScan(row.OwnOfKind(chat.RoomKind), func(key, value []byte) (row.Range, error) {
 		room, err := row.ParseOwner(key)
 		if err != nil {
 			return row.Range{}, err
 		}
-		if row.ParseOwn(room, key).Kind == chat.OfHead && wire.KindOf(room.User) != wire.ActionsKind {
+		if row.ParseOwn(room, key).Kind == kernel.OfHead && wire.KindOf(room.User) != wire.ActionsKind {
 			if err = row.DecodeOwn(value, &head); err == nil {
 				s.addRoom(room.App, room.User, &head)
 			}
@@ -150,9 +152,9 @@ func (s *scan) countRooms() error {
 	return err
 }
 
-func (s *scan) addRoom(app, id string, head *chat.Head) {
+func (s *scan) addRoom(app, id string, head *schema.Head) {
 	var size UsageTotals // stays zero for a room that has ended, whose app may still have data to compact
-	if head.Made != 0 && head.Ended == 0 {
+	if head.CreatedAt != 0 && head.EndedAt == 0 {
 		size = UsageTotals{HistoryBytes: head.Bytes, Messages: head.Count - head.Trimmed, Rooms: 1}
 	}
 	s.found.Total.add(size)

@@ -19,7 +19,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"muster/actors/chat"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
@@ -81,15 +83,17 @@ func (n *testNode) write(shard uint32, writes ...row.Write) {
 }
 
 // putRoom stores a room's head, followed by an entry that cannot be decoded.
-func (n *testNode) putRoom(shard uint32, app, id string, head *chat.Head) {
+func (n *testNode) putRoom(shard uint32, app, id string, head *schema.Head) {
 	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: id}}
-	entry := row.Write{Key: row.OwnKey(room, core.Row{Kind: chat.OfEntry, Offset: 1}), Value: []byte{0}}
-	n.write(shard, row.Puts([]row.Write{entry}, room, []core.Put{{Row: core.Row{Kind: chat.OfHead}, Value: head}})...)
+	entry := row.Write{Key: row.OwnKey(room, core.Row{Kind: schema.OfEntry, Offset: 1}), Value: []byte{0}}
+	n.write(shard, row.Puts([]row.Write{entry}, room, []core.Put{{Row: core.Row{Kind: kernel.OfHead}, Value: head}})...)
 }
 
 func (n *testNode) core() Core { return Core{Name: n.name, Call: n.meter.Serve} }
 
-func sized(bytes uint64) *chat.Head { return &chat.Head{Made: 1, Bytes: bytes, Count: 7, Trimmed: 2} }
+func sized(bytes uint64) *schema.Head {
+	return &schema.Head{CreatedAt: 1, Bytes: bytes, Count: 7, Trimmed: 2}
+}
 
 func failing(name string, err error) Core {
 	return Core{Name: name, Call: func(context.Context, []byte) ([]byte, error) { return nil, err }}
@@ -122,7 +126,7 @@ func TestReportCountsEachShardOnce(t *testing.T) {
 	for i := range uint64(10) {
 		a.putRoom(1, "blog", fmt.Sprint("post:", i), sized(1+i))
 	}
-	a.putRoom(1, "blog", "post:ended", &chat.Head{Ended: 5})
+	a.putRoom(1, "blog", "post:ended", &schema.Head{EndedAt: 5})
 	a.putRoom(1, "$cluster", wire.ActionsKind+":log", sized(9000))
 	a.putRoom(30, "shop", "team:both", sized(300))
 	b.putRoom(30, "shop", "team:both", sized(300))

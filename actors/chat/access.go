@@ -1,0 +1,145 @@
+package chat
+
+import (
+	"slices"
+	"time"
+
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+)
+
+// Access decides whether a caller may send a command at all. Other callers get the same reply as for a room that does
+// not exist, so that they learn nothing.
+type Access func(s *Step, me *schema.Member) bool
+
+// Members is the Access for members and the backend.
+func Members(s *Step, me *schema.Member) bool {
+	return s.room.Exists() && s.HasRole(me, schema.Ordinary)
+}
+
+// OwnMembership is the Access for commands that change a member's own data. The backend must act for a member.
+func OwnMembership(s *Step, me *schema.Member) bool { return s.room.Exists() && me.IsMember() }
+
+// Readers is the Access for Members and for users whom the setting `enter` admits.
+func Readers(s *Step, me *schema.Member) bool {
+	return Members(s, me) || s.room.Exists() && me.InAudience(s.room.settings.Enter, s.Now)
+}
+
+// Participants is the Access for Readers and for users whom the setting `send` admits. It does not mean that they can
+// send right now: see CanSend.
+func Participants(s *Step, me *schema.Member) bool {
+	return Readers(s, me) || s.room.Exists() && me.InAudience(s.room.settings.Send, s.Now)
+}
+
+// Invitees is the Access for Members and for users who may join or ask to join.
+func Invitees(s *Step, me *schema.Member) bool {
+	return Members(s, me) || s.room.Exists() && s.IsInvited(s.In.User)
+}
+
+// Anyone is the Access for a command that reveals nothing about the room, which may not even exist.
+func Anyone(*Step, *schema.Member) bool { return true }
+
+// Rule is a further condition of a command, for callers who have Access. It returns the rejection, if any.
+type Rule func(s *Step, me *schema.Member) kernel.Reply
+
+// RequireRole returns the Rule that the caller has at least a role. The backend always passes.
+func RequireRole(role schema.Role, message string) Rule {
+	return func(s *Step, me *schema.Member) kernel.Reply {
+		if !s.HasRole(me, role) {
+			return kernel.Reply{Code: core.Denied, Message: message}
+		}
+		return kernel.Reply{}
+	}
+}
+
+// NotDirect is the Rule that the room is not a direct room, whose members are fixed.
+func NotDirect(s *Step, _ *schema.Member) kernel.Reply {
+	if s.room.isDirect() {
+		return kernel.Reject(core.Denied, "not allowed in a direct room")
+	}
+	return kernel.Reply{}
+}
+
+// NotEphemeral is the Rule that the room is a conversation, which has read positions and receipts.
+func NotEphemeral(s *Step, _ *schema.Member) kernel.Reply {
+	if s.head.Ephemeral {
+		return kernel.Reject(core.BadRequest, "this requires a lobby with the setting lobby.conversation")
+	}
+	return kernel.Reply{}
+}
+
+// CanSend is the Rule that the room is open, the setting `send` admits the caller, and the caller is not muted.
+func CanSend(s *Step, me *schema.Member) kernel.Reply {
+	switch settings := s.room.settings; {
+	case settings.GetClosed():
+		return kernel.Reject(core.Denied, "the room is closed")
+	case s.In.Backend:
+	case settings.Send == "moderators" && me.Role < schema.Moderator:
+		return kernel.Reject(core.Denied, "only moderators can send to this room")
+	case !me.InAudience(settings.Send, s.Now):
+		return kernel.Reject(core.Denied, "only members can send to this room")
+	case me.MutedUntil > s.Now:
+		return kernel.Reject(core.Denied, "the user is muted for another %d ms", me.MutedUntil-s.Now)
+	}
+	return kernel.Reply{}
+}
+
+// rank returns the role with which the caller acts.
+func (s *Step) rank(me *schema.Member) schema.Role {
+	if s.In.Backend {
+		return schema.Backend
+	}
+	return me.Role
+}
+
+// HasRole reports whether the caller has at least a role, or is the backend.
+func (s *Step) HasRole(me *schema.Member, role schema.Role) bool { return s.rank(me) >= role }
+
+// isExpected reports whether a lobby holds a seat, an invite or a place on the waitlist for a user.
+func (s *Step) isExpected(user string) bool { return s.extended() && s.ext.Expects(user) }
+
+// IsInvited reports whether a user who comes with the current command may join, or ask to join.
+func (s *Step) IsInvited(user string) bool {
+	isMember := func(friend string) bool { return s.Member(friend).IsMember() }
+	join := s.room.settings.Join
+	return s.isExpected(user) || s.extended() && s.ext.Discovered() || join == "everyone" || join == "ask" ||
+		join == "friends" && slices.ContainsFunc(s.Env.Friends, isMember)
+}
+
+// Admits reports whether a user may enter the room and see its occupants.
+func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
+	m := &schema.Member{}
+	rows.Get(schema.MemberRow(user), m)
+	return r.Exists() && m.InAudience(r.settings.Enter, now.UnixMilli())
+}
+
+// hidesEarlierHistory reports whether members can read only the entries since they joined. A direct room does this so
+// that a new user with the ID of an erased user cannot read that user's messages.
+func (r *Room) hidesEarlierHistory() bool { return r.settings.History == "since_join" || r.isDirect() }
+
+// firstReadable returns the first offset that a user may read, whether or not it is retained.
+func (r *Room) firstReadable(m *schema.Member) uint64 {
+	switch {
+	case !r.hidesEarlierHistory():
+		return 0
+	case !m.IsMember():
+		return r.head.Offset + 1
+	}
+	return m.Since
+}
+
+// isRestricted reports whether some subscribers may not read an entry, and so must not receive its changes.
+func (r *Room) isRestricted(offset uint64) bool {
+	return r.hidesEarlierHistory() && (offset < r.head.LastJoin || r.settings.Enter == "everyone")
+}
+
+// reader returns the caller's view of the log. The backend reads everything, unless it acts for a user.
+func (s *Step) reader(me *schema.Member) history.Reader {
+	r := history.Reader{Rows: s.Rows, User: s.In.User, Role: s.rank(me), Number: me.Number}
+	if r.User != "" {
+		r.Floor = s.room.firstReadable(me)
+	}
+	return r
+}

@@ -1,0 +1,116 @@
+package chat
+
+import (
+	"strings"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Command declares a room command whose request has the type M. The room checks Access and then Rules before it calls
+// Handle. It passes the caller's row as me, which is empty for a stranger and when the backend acts for itself.
+//
+// A command with a client ID is executed once. A retry gets the room's current state if that is the command's reply,
+// and an empty reply otherwise.
+type Command[M any] struct {
+	Access Access // required
+	Rules  []Rule
+	Handle func(s *Step, me *schema.Member, m M) kernel.Reply // required
+
+	// Retry replaces the default answer to a retry. It is called only if the caller can still see the room.
+	Retry func(s *Step, me *schema.Member, m M, first *kernel.DedupeRecord) kernel.Reply
+	// OwnDedupe means that Handle recognizes retries itself, so the room does not record the client ID.
+	OwnDedupe bool
+}
+
+// registration is a Command without its type parameter.
+type registration struct {
+	access     Access
+	rules      []Rule
+	handle     func(*Step, *schema.Member) kernel.Reply
+	retry      func(*Step, *schema.Member, *kernel.DedupeRecord) kernel.Reply // may be nil
+	ownDedupe  bool
+	stateField protoreflect.FieldDescriptor // the command's field in wire.Reply if it holds a wire.RoomState, or nil
+}
+
+// commands is the registry, by method name. It changes only during initialization.
+var commands = map[string]*registration{}
+
+// Register adds a command to the registry. Call it from an init function, with the command's getter:
+//
+//	Register((*wire.Command).GetHistory, Command[*wire.History]{Access: Readers, Handle: handleHistory})
+//
+// It panics if Access or Handle is missing, or if the command is already registered.
+func Register[T any](get func(*wire.Command) *T, c Command[*T]) {
+	name := methodName(get)
+	if c.Access == nil || c.Handle == nil || commands[name] != nil {
+		panic("chat: the command " + name + " must be registered once, with Access and Handle")
+	}
+	r := &registration{access: c.Access, rules: c.Rules, ownDedupe: c.OwnDedupe}
+	r.handle = func(s *Step, me *schema.Member) kernel.Reply { return c.Handle(s, me, get(s.In.Command)) }
+	if c.Retry != nil {
+		r.retry = func(s *Step, me *schema.Member, first *kernel.DedupeRecord) kernel.Reply {
+			return c.Retry(s, me, get(s.In.Command), first)
+		}
+	}
+	replies := new(wire.Reply).ProtoReflect().Descriptor().Oneofs().ByName("body").Fields()
+	field := replies.ByName(protoreflect.Name(strings.ReplaceAll(name, ".", "_")))
+	if field != nil && field.Message() == new(wire.RoomState).ProtoReflect().Descriptor() {
+		r.stateField = field
+	}
+	commands[name] = r
+}
+
+// methodName returns the name of the method that a getter of wire.Command reads.
+func methodName[T any](get func(*wire.Command) *T) string {
+	c := &wire.Command{}
+	methods := c.ProtoReflect().Descriptor().Oneofs().ByName("method").Fields()
+	for i := 0; get(c) == nil; i++ {
+		c.ProtoReflect().Mutable(methods.Get(i))
+	}
+	return c.Name()
+}
+
+func (s *Step) handleCommand() kernel.Reply {
+	s.command = commands[s.In.Command.Name()]
+	if s.In.ClientID.IsZero() || s.command != nil && s.command.ownDedupe {
+		return s.dispatch()
+	}
+	return s.dispatchOnce()
+}
+
+func (s *Step) dispatch() kernel.Reply {
+	if s.ext != nil {
+		return s.ext.HandleCommand()
+	}
+	return s.Execute()
+}
+
+// Execute authorizes the caller and calls the command's handler.
+func (s *Step) Execute() kernel.Reply {
+	if s.command == nil {
+		return kernel.Reject(core.BadRequest, "unknown command")
+	}
+	me := s.Member(s.In.User)
+	if r := s.Authorize(me, s.command.access, s.command.rules...); !r.OK() {
+		return r
+	}
+	return s.command.handle(s, me)
+}
+
+// Authorize returns the first rejection from an access check and some rules.
+func (s *Step) Authorize(me *schema.Member, access Access, rules ...Rule) kernel.Reply {
+	if !access(s, me) {
+		return s.room.rejectUnknown()
+	}
+	for _, rule := range rules {
+		if r := rule(s, me); !r.OK() {
+			return r
+		}
+	}
+	return kernel.Reply{}
+}

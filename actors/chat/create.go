@@ -1,0 +1,71 @@
+package chat
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/schema"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+func init() {
+	// The room's ID is derived from the client ID, so a retry finds that the room exists.
+	Register((*wire.Command).GetRoomCreate, Command[*wire.RoomCreate]{
+		Access: Anyone, OwnDedupe: true, Handle: handleCreate,
+	})
+}
+
+func handleCreate(s *Step, _ *schema.Member, m *wire.RoomCreate) kernel.Reply {
+	if !s.room.Exists() {
+		if r := s.Create(m); !r.OK() {
+			return r
+		}
+	}
+	return s.ReplyWithState()
+}
+
+// Create creates the room, which must not exist, with the caller as its owner. A rejection discards the step's output.
+func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
+	if s.head.EndedAt != 0 {
+		return s.room.rejectUnknown()
+	}
+	s.initialize(m.Settings)
+	var owner []string
+	if s.In.User != "" {
+		owner = []string{s.In.User}
+	}
+	others := slices.DeleteFunc(SortedSet(m.Members), func(user string) bool {
+		return user == s.In.User || s.LacksConsent(user)
+	})
+	var r kernel.Reply
+	if s.LacksConsent(s.In.User) {
+		r = RejectFullList()
+	} else if m.Document != nil {
+		r = s.patchDocument(m.Document, s.rank(&schema.Member{Role: schema.Owner}))
+	}
+	if r.OK() {
+		r = s.admit(slices.Concat(owner, others), m)
+	}
+	if !r.OK() {
+		s.room.reset()
+		s.Out, s.Effects = kernel.Output{}, Effects{}
+		return r
+	}
+	if s.Out.Wait { // their seats are pending
+		owner, others = nil, nil
+	}
+	changes := append(s.SetRole(owner, schema.Owner, 0), s.SetRole(others, schema.Ordinary, 0)...)
+	changes, status := s.completeEntry(changes)
+	s.appendEntry(&wire.RoomMessage{Members: changes, Lobby: status}, &schema.Member{})
+	return r
+}
+
+// initialize gives a new room the default settings of its kind, and then the requested ones.
+func (s *Step) initialize(requested *wire.RoomSettings) {
+	s.head.CreatedAt = s.Now
+	proto.Merge(s.room.settings, s.Env.Defaults)
+	s.applySettings(requested)
+	s.head.Ephemeral = s.room.IsLobby() && !s.room.settings.Lobby.GetConversation()
+}

@@ -1,0 +1,108 @@
+package chat
+
+import (
+	"bytes"
+	"fmt"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// ephemeralFor is how long an ephemeral lobby remembers a client ID, and reserves its own ID after it ends, in ms. It
+// keeps client IDs among its own rows, so that nothing is left of it soon after its end.
+const ephemeralFor = 600_000
+
+// dispatchOnce executes a command at most once per client ID. Most commands are idempotent when repeated immediately,
+// but a copy that was stuck in a frozen edge node can arrive after the client's next command: a quit after a new join.
+func (s *Step) dispatchOnce() kernel.Reply {
+	first := &kernel.DedupeRecord{}
+	switch known := s.room.Exists() && s.Rows.Get(s.dedupeRow(), first); {
+	case known && first.Digest != s.In.Digest:
+		return kernel.RejectReusedID()
+	case first.Rejected:
+		return kernel.Reject(core.Full, "the lobby already rejected this join")
+	case known:
+		return s.answerRetry(first)
+	}
+	if r := s.CheckClientID(); !r.OK() {
+		return r
+	}
+	r := s.dispatch()
+	if r.OK() && !s.Out.Wait && s.room.Exists() || s.keepRejection { // the command may have ended the room
+		s.recordClientID(&kernel.DedupeRecord{
+			At: s.Now, Digest: s.In.Digest, Partial: len(r.Refused) > 0, Rejected: s.keepRejection,
+		})
+	}
+	return r
+}
+
+// KeepRejection records the rejection of the current join under its client ID, so that a retry is rejected too.
+func (s *Step) KeepRejection() { s.keepRejection = true }
+
+// answerRetry answers from the room's current state, if the caller may still see it.
+func (s *Step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
+	switch me := s.Member(s.In.User); {
+	case s.command == nil || !canSeeState(s, me):
+		return kernel.Reply{}
+	case s.command.retry != nil:
+		return s.command.retry(s, me, first)
+	case s.command.stateField != nil:
+		return s.ReplyWithState()
+	}
+	return kernel.Reply{Body: &wire.Reply{}}
+}
+
+// dedupeMessage is the deduplication for commands that write a message. It returns false if the client ID is new.
+func (s *Step) dedupeMessage(me *schema.Member, clientID string) (_ kernel.Reply, answered bool) {
+	first := &kernel.DedupeRecord{}
+	maybeKnown := me.NewestId == nil || bytes.Compare(s.In.ClientID[:], me.NewestId) <= 0
+	switch known := maybeKnown && s.Rows.Get(s.dedupeRow(), first); {
+	case known && first.At < s.head.CreatedAt:
+		return kernel.Reject(core.IDExpired, "client_id was used in a room that has ended"), true
+	case known && first.Digest != s.In.Digest:
+		return kernel.RejectReusedID(), true
+	case first.Offset != 0:
+		return s.replyWithEntry(clientID, first.Offset, first.At), true
+	}
+	r := s.CheckClientID()
+	return r, !r.OK()
+}
+
+// CheckClientID rejects a client ID if the room could not tell whether it has seen it before.
+func (s *Step) CheckClientID() kernel.Reply {
+	switch id, h := s.In.ClientID, s.head; {
+	case h.Ephemeral && (id.Expired(s.Now) || id.Time() < max(s.Now-ephemeralFor, h.IdsFrom)):
+		return kernel.Reject(core.IDExpired, "client_id is more than 10 minutes old or too far in the future")
+	case id.Expired(s.Now):
+		return kernel.RejectExpiredID()
+	}
+	return kernel.Reply{}
+}
+
+// dedupeRow returns the row for the caller's client ID. An ephemeral lobby's rows are ordered by time, and contain a
+// hash instead of the user's ID, so an erasure need not visit them.
+func (s *Step) dedupeRow() core.Row {
+	if !s.head.Ephemeral {
+		return kernel.DedupeRow(s.In.User, s.In.ClientID)
+	}
+	return core.Row{Kind: kernel.OfDedupe, ID: fmt.Sprintf("%x%s", s.In.ClientID, wire.RoomName("", s.In.User))}
+}
+
+// dedupeRowsFrom returns the start of an ephemeral lobby's client IDs with a given time.
+func dedupeRowsFrom(ms int64) core.Row {
+	return core.Row{Kind: kernel.OfDedupe, ID: fmt.Sprintf("%012x", ms)}
+}
+
+// recordClientID stores the outcome of the current command. An ephemeral lobby also deletes its expired client IDs, at
+// most once a minute.
+func (s *Step) recordClientID(outcome *kernel.DedupeRecord) {
+	s.Write(s.dedupeRow(), outcome)
+	h, expired := s.head, s.Now-ephemeralFor
+	if h.Ephemeral && expired > max(h.IdsFrom, h.CreatedAt-ephemeralFor)+ephemeralFor/10 {
+		s.deleteRows(dedupeRowsFrom(h.IdsFrom), dedupeRowsFrom(expired))
+		h.IdsFrom = expired
+		s.WriteHead()
+	}
+}

@@ -1,0 +1,62 @@
+// Package document applies the access rules of a room's document. The document has four parts, each a JSON object
+// with its own readers, writers and size limit.
+package document
+
+import (
+	jsonpatch "github.com/evanphx/json-patch/v5"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+var parts = [...]struct {
+	name           string
+	maxBytes       int
+	reader, writer schema.Role // the lowest role that can read or change the part
+	field          func(*wire.RoomDocument) *string
+}{
+	{"public", wire.MaxPublic, schema.NoRole, schema.Moderator,
+		func(d *wire.RoomDocument) *string { return &d.Public }},
+	{"members", wire.MaxDocument, schema.Ordinary, schema.Moderator,
+		func(d *wire.RoomDocument) *string { return &d.Members }},
+	{"owner", wire.MaxDocument, schema.Owner, schema.Owner,
+		func(d *wire.RoomDocument) *string { return &d.Owner }},
+	{"server", wire.MaxDocument, schema.Backend, schema.Backend,
+		func(d *wire.RoomDocument) *string { return &d.Server }},
+}
+
+// Redact clears the parts that a role cannot read.
+func Redact(d *wire.RoomDocument, role schema.Role) {
+	for _, p := range parts {
+		if role < p.reader {
+			*p.field(d) = ""
+		}
+	}
+}
+
+// Patch applies a JSON merge patch to each part. After a rejection, d is partly changed and must be discarded.
+func Patch(d, patches *wire.RoomDocument, role schema.Role) kernel.Reply {
+	for _, p := range parts {
+		patch, value := *p.field(patches), p.field(d)
+		if patch == "" {
+			continue
+		}
+		if role < p.writer {
+			return kernel.Reject(core.Denied, "room.set.document.%s: this member is not allowed to change it", p.name)
+		}
+		if *value == "" {
+			*value = "{}"
+		}
+		merged, err := jsonpatch.MergePatch([]byte(*value), []byte(patch))
+		if err != nil {
+			return kernel.Reject(core.BadRequest, "room.set.document.%s: %v", p.name, err)
+		}
+		if *value = string(merged); len(merged) > p.maxBytes {
+			return kernel.Reject(core.Limit, "the %s part of a room's document must be at most %d bytes",
+				p.name, p.maxBytes)
+		}
+	}
+	return kernel.Reply{}
+}

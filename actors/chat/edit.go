@@ -1,0 +1,111 @@
+package chat
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/schema"
+	"muster/actors/chat/unread"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+func init() {
+	Register((*wire.Command).GetEdit, Command[*wire.Edit]{Access: Participants, OwnDedupe: true, Handle: handleEdit})
+	Register((*wire.Command).GetDelete, Command[*wire.Delete]{Access: Participants, Handle: handleDelete})
+}
+
+// handleEdit replaces a message's body, once per client ID.
+func handleEdit(s *Step, me *schema.Member, m *wire.Edit) kernel.Reply {
+	if r, answered := s.dedupeMessage(me, m.ClientId); answered {
+		return r
+	}
+	target := s.reader(me).Message(m.Offset)
+	switch {
+	case target == nil:
+		return rejectNoMessage("edit.offset")
+	case !s.In.Backend && target.Message.From != s.In.User:
+		return kernel.Reject(core.Denied, "only the author can edit a message")
+	case target.Message.Deleted:
+		return kernel.Reject(core.Ended, "the message was deleted")
+	}
+	if r := CanSend(s, me); !r.OK() {
+		return r
+	}
+	return s.changeMessage(me, target, &wire.RoomMessage{ClientId: m.ClientId, Body: m.Body, Preview: m.Preview})
+}
+
+// handleDelete removes a message's content. The message keeps its offset and still counts.
+func handleDelete(s *Step, me *schema.Member, m *wire.Delete) kernel.Reply {
+	target := s.reader(me).Message(m.Offset)
+	switch {
+	case target == nil:
+		return rejectNoMessage("delete.offset")
+	case !s.HasRole(me, schema.Moderator) && target.Message.From != s.In.User:
+		return kernel.Reject(core.Denied, "only the author or a moderator can delete a message")
+	case target.Message.Deleted:
+		return s.replyWithEntry("", target.Changed, int64(target.Message.EditedAt))
+	}
+	return s.changeMessage(me, target, &wire.RoomMessage{Deleted: true})
+}
+
+// changeMessage edits or deletes a message. If the peer in a direct room has blocked the caller, an edit leaves the
+// message as the peer saw it, and stores the new content in a hidden entry.
+func (s *Step) changeMessage(me *schema.Member, target *schema.Entry, content *wire.RoomMessage) kernel.Reply {
+	blocked, known := s.isBlocked(me)
+	if !known {
+		s.Out.Wait = true
+		return kernel.Reply{}
+	}
+	content.Edits, content.EditedAt = target.Message.Offset, uint64(s.Now)
+	if blocked && !content.Deleted && target.OnlyFor == "" {
+		return s.appendMessage(me, content, true)
+	}
+	return s.replaceAndLog(me, target, content)
+}
+
+// replaceAndLog replaces a message's content and appends an entry that refers to the message. The published entry
+// includes the content, but the stored one does not.
+func (s *Step) replaceAndLog(me *schema.Member, target *schema.Entry, content *wire.RoomMessage) kernel.Reply {
+	s.replaceContent(target, content)
+	target.Changed = s.head.Offset + 1
+	s.fetchRequired = s.fetchRequired || s.room.isRestricted(content.Edits)
+	stored, hidden := &wire.RoomMessage{ClientId: content.ClientId, Edits: content.Edits}, target.OnlyFor != ""
+	r := s.appendMessage(me, stored, hidden)
+	published := proto.CloneOf(stored)
+	if schema.CopyContent(published, content); hidden {
+		s.hidden.Messages[0] = published
+	} else {
+		s.publishInstead(published)
+	}
+	return r
+}
+
+// replaceContent stores a message with new content. That closes a streamed message.
+func (s *Step) replaceContent(e *schema.Entry, content *wire.RoomMessage) {
+	if e.Message.Open {
+		s.closeStream(e.Message.Offset)
+	}
+	if content.Deleted {
+		s.removeMessage(e, false)
+	}
+	s.head.Bytes -= e.Size()
+	schema.CopyContent(e.Message, content)
+	s.head.Bytes += e.Size()
+	s.Write(schema.EntryRow(e.Message.Offset), e)
+}
+
+// messageCleanups delete what features have attached to a message, such as its reactions. Append to it in init. A
+// cleanup is called for any entry that expires, possibly for many in one step. It must not append an entry.
+var messageCleanups []func(*Step, *schema.Entry)
+
+// removeMessage is the gate for removing a message: its author or a moderator has deleted it, its author is erased, or
+// it has expired. The caller deletes or rewrites the entry's row. End deletes the whole log at once instead.
+func (s *Step) removeMessage(e *schema.Entry, expired bool) {
+	for _, cleanup := range messageCleanups {
+		cleanup(s, e)
+	}
+	if !expired && e.Counts() && s.causesPush(e.Message.Mentions) {
+		unread.PlanDeletion(s.head, s.Now, e.Message.Offset)
+	}
+}

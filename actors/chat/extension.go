@@ -1,0 +1,50 @@
+package chat
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Extension adds seats to a room whose settings make it a lobby. Package lobby implements it.
+//
+// The room calls these hooks during its step, and they work on the same Step, so seats, members and the log change in
+// one proposal. HandleCommand is called for every room, and the other hooks only for a lobby.
+type Extension interface {
+	// HandleCommand wraps each command that is not a recognized retry. It calls Step.Execute or rejects the command.
+	HandleCommand() kernel.Reply
+
+	// Expects reports whether a user has a seat, an invite or a place on the waitlist.
+	Expects(user string) bool
+	// Discovered reports whether the caller has found the lobby in a way that its settings offer to strangers.
+	Discovered() bool
+
+	// Admit gives seats to users for a *wire.RoomCreate, *wire.RoomAdd or *wire.RoomJoin. It must call
+	// Step.CheckAdmission for them. After a join, CompleteEntry makes them members.
+	Admit(users []string, request proto.Message) kernel.Reply
+	// Release frees whatever is held for a user who leaves or is removed.
+	Release(user string, banned bool)
+	// CompleteEntry brings members and seats into agreement before an entry about members is appended. It returns
+	// the entry's member changes, and the lobby's status if that has changed.
+	CompleteEntry([]*wire.MemberChange) ([]*wire.MemberChange, *wire.Lobby)
+
+	// Flush logs any pending changes of seats, so that the state in a reply matches the log.
+	Flush()
+	// CompleteState adds the lobby to the state for the caller. Only a member or the backend may see the seats.
+	CompleteState(state *wire.RoomState, seesSeats bool)
+
+	// CheckSettings decides whether the lobby's settings can be changed.
+	CheckSettings(change *wire.LobbySettings) kernel.Reply
+	// SettingsChanged is called after room.set has been applied and logged.
+	SettingsChanged(*wire.RoomSet)
+
+	// End deletes the extension's rows and state when the room ends.
+	End()
+}
+
+// Extension returns the step's extension, or nil. Commands that the extension has registered find their state there.
+func (s *Step) Extension() Extension { return s.ext }
+
+// extended reports whether the hooks for a lobby apply.
+func (s *Step) extended() bool { return s.ext != nil && s.room.IsLobby() }

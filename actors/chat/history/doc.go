@@ -1,0 +1,8 @@
+// Package history reads a room's log on behalf of one caller. It never writes.
+//
+// # Reading order
+//
+//	reader.go  what a caller may see of an entry
+//	page.go    pages of the log and of threads
+//	event.go   entries as events for the backend
+package history

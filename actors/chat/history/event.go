@@ -1,0 +1,37 @@
+package history
+
+import (
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// EventType returns the type of the backend event for a published entry. It is empty for a placeholder, because an
+// entry that only its author sees produces no event.
+func EventType(m *wire.RoomMessage) string {
+	switch {
+	case m.Ended:
+		return "room.end"
+	case m.Edits != 0:
+		return "room.edit"
+	case len(m.Reacted) > 0:
+		return "room.reaction"
+	case len(m.Members) > 0 || m.Asks:
+		return "room.member"
+	case m.RoomChange != nil || m.Lobby != nil:
+		return "room.change"
+	case m.Body != "":
+		return "room.message"
+	}
+	return ""
+}
+
+// Event returns the entry of an event as the backend would read it now, so that events never expose deleted or erased
+// content. The stub has the entry's room, offset and time, and is returned if the entry is no longer retained.
+func Event(stub *wire.RoomMessage, rows core.Rows) *wire.RoomMessage {
+	// An entry with a different time belongs to a later room with the same ID.
+	if e := schema.ReadEntry(rows, stub.Offset); e.GetMessage().GetAt() == stub.At {
+		return Reader{Rows: rows, Role: schema.Backend}.Present(e)
+	}
+	return stub
+}

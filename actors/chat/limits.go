@@ -1,0 +1,48 @@
+package chat
+
+import "time"
+
+// Limits are the bounds of a persistent room. The bounds of a single request, such as the size of a message, are in
+// package wire, because edge nodes check them.
+type Limits struct {
+	Members      uint32 // the default for max_members
+	JoinRequests uint32 // pending
+	LargeRoom    uint32 // members, above which subscribers do not receive each entry and only mentions cause pushes
+	MentionAll   uint32 // members, above which only moderators can mention everyone
+	Receipts     uint32 // members, above which the room has no receipts
+
+	KeepFor   time.Duration // the default for keep_ms
+	KeepBytes uint64        // the default for keep_bytes
+
+	ReactionKeys  int           // different reactions to one message
+	OpenStreams   int           // streamed messages
+	StreamSilence time.Duration // without a chunk, after which a streamed message ends
+
+	HistoryPage    uint32 // entries, if the request has no limit
+	MaxHistoryPage uint32 // entries
+	HistoryBytes   int    // per reply, approximately
+	MemberPage     uint32 // members, if the request has no limit
+	MemberScan     int    // rows that are read for one page of members
+}
+
+// limits applies to every room. It never changes.
+var limits = Limits{
+	Members:      10_000,
+	JoinRequests: 1000,
+	LargeRoom:    1000,
+	MentionAll:   100,
+	Receipts:     100,
+
+	KeepFor:   90 * 24 * time.Hour,
+	KeepBytes: 1 << 30,
+
+	ReactionKeys:  50,
+	OpenStreams:   32,
+	StreamSilence: time.Minute,
+
+	HistoryPage:    50,
+	MaxHistoryPage: 100,
+	HistoryBytes:   256 << 10,
+	MemberPage:     100,
+	MemberScan:     1000,
+}

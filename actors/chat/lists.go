@@ -1,0 +1,102 @@
+package chat
+
+import (
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// MaxConversations is the number of rooms that a user's conversation list can hold.
+const MaxConversations = 1000
+
+// listsPerStep is the number of conversation lists that one step notifies of a change that concerns all members.
+const listsPerStep = 500
+
+// RejectFullList is the reply if a user's conversation list is full.
+func RejectFullList() kernel.Reply {
+	return kernel.Reject(core.Limit, "a user can have at most %d conversations", MaxConversations)
+}
+
+// IndexEntry records whether an ephemeral lobby names a user. Such a lobby sends nothing to conversation lists, so its
+// own shard keeps an index in which an erasure finds it.
+type IndexEntry struct {
+	User  string
+	Named bool
+}
+
+// handleMessage handles a message from a user's conversation list.
+func (s *Step) handleMessage() kernel.Reply {
+	m, _ := s.In.Message.(*schema.Message)
+	if m.GetScheduled() != nil {
+		s.sendScheduled(m.GetScheduled())
+		return kernel.Reply{}
+	}
+	if !s.room.Exists() {
+		return kernel.Reply{}
+	}
+	switch what := m.GetWhat().(type) {
+	case *schema.Message_Blocks:
+		s.recordBlock(s.In.From, what.Blocks)
+	case *schema.Message_Erased:
+		s.eraseUser(s.In.From, m.Bodies)
+	default:
+		return kernel.Reject(core.BadRequest, "unknown actor message for a room")
+	}
+	return kernel.Reply{}
+}
+
+// sendScheduled posts a scheduled message as its author, or returns it to their list with the reason for the rejection.
+// An actor message arrives exactly once, so no deduplication is needed.
+func (s *Step) sendScheduled(m *schema.Scheduled) {
+	user, r := s.In.From, s.room.rejectUnknown()
+	s.In, s.Env = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}, &Env{}
+	if me := s.Member(user); Participants(s, me) {
+		r = s.postMessage(me, m.Message.Send)
+	}
+	if s.Out.Redeliver, s.Out.Wait = s.Out.Wait, false; !r.OK() {
+		failed := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: m.Message.Send, Failed: r.Message}}
+		s.sendToList(user, &schema.Message{What: &schema.Message_Failed{Failed: failed}})
+	}
+}
+
+// handleRejected removes a new member whose conversation list turned out to be full.
+func (s *Step) handleRejected(rejected *kernel.Message) {
+	m, _ := rejected.Body.(*schema.Message)
+	if user := rejected.To.User; s.room.Exists() && m.GetMember() && s.Member(user).IsMember() {
+		s.LogMembers(s.RemoveMember(user))
+	}
+}
+
+// sendToList sends a message to a user's conversation list. An ephemeral lobby updates the erasure index instead.
+func (s *Step) sendToList(user string, m *schema.Message) {
+	cached := s.room.members[user]
+	if !s.head.Ephemeral {
+		s.Out.Send(ListKind, user, m)
+	} else if m.Ended || cached.GetLastEntry() == 0 && cached.GetLastNamed() == 0 { // otherwise the index has the user
+		s.Effects.Index = append(s.Effects.Index, IndexEntry{User: user, Named: !m.Ended})
+	}
+}
+
+// updateList notifies a user's list of whether the room belongs in it. If not, the list still records that the room
+// names the user.
+func (s *Step) updateList(user string, m *schema.Member) {
+	listed := m.IsMember() && !s.room.settings.GetClosed()
+	s.sendToList(user, &schema.Message{What: &schema.Message_Member{Member: listed}, Peer: m.Peer})
+}
+
+// updateAllLists notifies the next batch of members' lists that the room was closed or reopened.
+func (s *Step) updateAllLists() {
+	from, n := s.head.ListCursor, 0
+	if s.head.ListCursor = ""; from == "" {
+		return
+	}
+	schema.EachMember(s.Rows, from, func(user string, m *schema.Member) bool {
+		if n++; n > listsPerStep {
+			s.head.ListCursor, s.head.MaintenanceAt = user, s.Now+1
+		} else if m.IsMember() {
+			s.updateList(user, m)
+		}
+		return n <= listsPerStep
+	})
+}

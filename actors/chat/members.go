@@ -1,0 +1,207 @@
+package chat
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// membersCached is the number of member rows that a room keeps between steps.
+const membersCached = 256
+
+// Member returns a user's row, including the changes of this step. The row is empty if the room does not name the user.
+func (s *Step) Member(user string) *schema.Member {
+	m := s.room.members[user]
+	if m != nil {
+		return m
+	}
+	if m = new(schema.Member); user == "" {
+		return m
+	}
+	if s.room.members == nil {
+		s.room.members = map[string]*schema.Member{}
+	}
+	s.room.members[user] = m
+	s.Rows.Get(schema.MemberRow(user), m)
+	return m
+}
+
+// RememberUser stores the row of a user whom the room is about to name. The first time, it also notifies the user's
+// conversation list, because an erasure starts there.
+func (s *Step) RememberUser(user string, m *schema.Member) {
+	if m.LastEntry == 0 && m.LastNamed == 0 {
+		s.updateList(user, m)
+	}
+	s.Write(schema.MemberRow(user), m)
+}
+
+// memberNumber returns the number that stands for a member in rows that outlast their erasure.
+func (s *Step) memberNumber(user string) uint32 {
+	m := s.Member(user)
+	if m.Number == 0 {
+		s.head.Numbers++
+		m.Number = s.head.Numbers
+		s.Write(schema.MemberRow(user), m)
+		s.WriteHead()
+	}
+	return m.Number
+}
+
+func (r *Room) maxMembers() int { return int(cmp.Or(r.settings.GetMaxMembers(), limits.Members)) }
+
+// vacancies returns how many more members the room can have.
+func (r *Room) vacancies() int { return max(r.maxMembers()-int(r.head.Members), 0) }
+
+// CheckAdmission is the gate for admitting members. It decides whether all the users can become members, whichever
+// command brings them. A direct room always has room for its two users.
+func (s *Step) CheckAdmission(users []string) kernel.Reply {
+	if len(users) > s.room.vacancies() && !s.room.isDirect() {
+		return kernel.Reject(core.Limit, "the room can have at most %d members", s.room.maxMembers())
+	}
+	return kernel.Reply{}
+}
+
+// admit passes users through CheckAdmission. In a lobby, it also gives them seats.
+func (s *Step) admit(users []string, request proto.Message) kernel.Reply {
+	if s.extended() {
+		return s.ext.Admit(users, request)
+	}
+	return s.CheckAdmission(users)
+}
+
+// SetRole gives users a role, or removes them if the role is NoRole. Every change of membership goes through it. New
+// members must have passed CheckAdmission. bannedUntil is in Unix ms, or 0. Pass the result to LogMembers.
+func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (changes []*wire.MemberChange) {
+	for _, user := range users {
+		m := s.Member(user)
+		before := m.Role
+		if role == schema.NoRole && s.extended() {
+			s.ext.Release(user, bannedUntil != 0)
+		}
+		if before == role && m.BannedUntil == bannedUntil && !m.Asking {
+			continue
+		}
+		if m.Asking {
+			s.head.JoinRequests--
+			s.WriteHead()
+		}
+		m.BannedUntil, m.Asking = bannedUntil, false
+		s.room.assignRole(user, m, role)
+		s.syncReceipt(user, m)
+		s.Write(schema.MemberRow(user), m)
+		if role < before || bannedUntil != 0 {
+			s.Effects.Revoked = append(s.Effects.Revoked, user)
+		}
+		if before == schema.NoRole || role == schema.NoRole {
+			s.updateList(user, m)
+			s.updateNotifier(user, m)
+		}
+		if before != role {
+			changes = append(changes, s.DescribeMember(user, m))
+		}
+	}
+	return changes
+}
+
+// assignRole updates a user's row and the head for a new role. A new member starts at the next entry, with no unread
+// messages.
+func (r *Room) assignRole(user string, m *schema.Member, role schema.Role) {
+	h := &r.head
+	switch {
+	case role == m.Role:
+	case role == schema.NoRole:
+		h.Members--
+	case m.Role == schema.NoRole:
+		h.Members++
+		h.LastJoin, m.Since = h.Offset+1, h.Offset+1
+		m.Read, m.ReadCount, m.ReadSent = m.Since, h.Count, m.Sent
+	}
+	if m.Role = role; role == schema.Owner {
+		h.Owner, m.MutedUntil = user, 0 // no member could unmute the owner
+	} else if h.Owner == user {
+		h.Owner = ""
+	}
+}
+
+// AmendRole is SetRole for one member whom the pending changes may already include. No entry names a user twice.
+func (s *Step) AmendRole(changes []*wire.MemberChange, user string, role schema.Role) []*wire.MemberChange {
+	switch i := IndexOfUser(changes, user); {
+	case user == "":
+	case i < 0:
+		return append(changes, s.SetRole([]string{user}, role, 0)...)
+	default:
+		m := s.Member(user)
+		s.room.assignRole(user, m, role)
+		changes[i].Role = m.RoleName()
+	}
+	return changes
+}
+
+// RemoveMember ends a user's membership. If they are the owner, the oldest member with the highest role succeeds them.
+// A lobby has its own policy for that.
+func (s *Step) RemoveMember(user string) []*wire.MemberChange {
+	var successor []string
+	if best := new(schema.Member); s.head.Owner == user && !s.room.IsLobby() {
+		schema.EachMember(s.Rows, "", func(other string, m *schema.Member) bool {
+			if other != user && (m.Role > best.Role || m.Role == best.Role && m.Since < best.Since) {
+				successor, best = []string{other}, m
+			}
+			return true
+		})
+	}
+	return append(s.SetRole([]string{user}, schema.NoRole, 0), s.SetRole(successor, schema.Owner, 0)...)
+}
+
+// DescribeMember returns a user's change for the next entry, which must list its changes in the order of these calls.
+// It links the entries that name the user, so that an erasure can find them. The caller stores the user's row.
+func (s *Step) DescribeMember(user string, m *schema.Member) *wire.MemberChange {
+	s.previousNamed = append(s.previousNamed, m.LastNamed)
+	m.LastNamed = s.head.Offset + 1
+	return &wire.MemberChange{User: user, Role: m.RoleName(), MutedUntil: ifFuture(m.MutedUntil, s.Now)}
+}
+
+// completeEntry lets a lobby add its changes to the next entry about members.
+func (s *Step) completeEntry(changes []*wire.MemberChange) ([]*wire.MemberChange, *wire.Lobby) {
+	if s.extended() {
+		return s.ext.CompleteEntry(changes)
+	}
+	return changes, nil
+}
+
+// LogMembers appends one entry for changes of members and seats, unless there are none.
+func (s *Step) LogMembers(changes []*wire.MemberChange) {
+	changes, status := s.completeEntry(changes)
+	if len(changes) == 0 && status == nil {
+		return
+	}
+	m := &wire.RoomMessage{Members: changes, Lobby: status}
+	if IndexOfUser(changes, s.In.User) >= 0 { // an erasure finds the entry through the caller's change
+		s.appendEntry(m, &schema.Member{})
+	} else {
+		s.appendAsCaller(m, s.Member(s.In.User))
+	}
+}
+
+// StrayOwners counts the cached members who have the owner's role without being the head's owner. It must be 0.
+func (r *Room) StrayOwners() (n int) {
+	for user, m := range r.members {
+		if m.Role == schema.Owner && user != r.head.Owner {
+			n++
+		}
+	}
+	return n
+}
+
+// IndexOfUser returns the position of a user's change, or -1.
+func IndexOfUser(changes []*wire.MemberChange, user string) int {
+	return slices.IndexFunc(changes, func(c *wire.MemberChange) bool { return c.User == user })
+}
+
+// SortedSet returns a sorted copy of users without duplicates.
+func SortedSet(users []string) []string { return slices.Compact(slices.Sorted(slices.Values(users))) }

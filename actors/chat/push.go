@@ -1,0 +1,67 @@
+package chat
+
+import (
+	"muster/actors/chat/schema"
+	"muster/actors/chat/unread"
+	"muster/actors/notify"
+)
+
+// membersPerRoundStep is the number of members that a push round examines in one step.
+const membersPerRoundStep = 200
+
+// causesPush reports whether a message with the given mentions can cause a push notification.
+func (s *Step) causesPush(mentions []string) bool {
+	return s.Env.Push && !s.head.Ephemeral && (!s.room.Large() || len(mentions) > 0)
+}
+
+func (s *Step) newScanner() *unread.Scanner {
+	return &unread.Scanner{Head: s.head, Rows: s.Rows, Now: s.Now, Epoch: s.room.Epoch(), MentionsOnly: s.room.Large()}
+}
+
+// runPushRound starts or continues a push round, if one is due.
+func (s *Step) runPushRound() {
+	h := s.head
+	if due := unread.RoundDue(h); due == 0 || s.Now < due {
+		return
+	}
+	if s.WriteHead(); !s.Env.Push {
+		h.Round, h.NextRound = nil, nil
+		return
+	}
+	if h.Round == nil {
+		h.Round, h.NextRound, h.RoundAt = h.NextRound, nil, s.Now
+	}
+	round, scanner, n := h.Round, s.newScanner(), 0
+	h.Round = nil
+	schema.EachMember(s.Rows, round.From, func(user string, m *schema.Member) bool {
+		if n++; n > membersPerRoundStep {
+			h.Round, round.From, round.At = round, user, s.Now+1
+			return false
+		}
+		if cached := s.room.members[user]; cached != nil {
+			m = cached
+		}
+		if m.IsMember() && scanner.NeedsReport(round, user, m, s.room.receiptOf(user, s.Rows).GetDelivered()) {
+			s.sendToNotifier(user, scanner.Report(user, m, h.LastMessage, round.Deleted))
+			s.Write(schema.MemberRow(user), m)
+		}
+		return true
+	})
+}
+
+// updateNotifier corrects an earlier report after a member has read on or left. It does not wait for a round, because
+// the notifier may be about to push. The caller stores the member.
+func (s *Step) updateNotifier(user string, m *schema.Member) {
+	switch {
+	case m.Notified == 0:
+	case m.IsMember():
+		s.sendToNotifier(user, s.newScanner().Report(user, m, m.Notified, nil))
+	default:
+		s.sendToNotifier(user, s.newScanner().Report(user, m, 0, nil))
+	}
+}
+
+func (s *Step) sendToNotifier(user string, report *notify.Unread) {
+	s.Out.Send(notify.NotifierKind, user, &notify.Message{What: &notify.Message_Unread{Unread: report}})
+	s.Out.Messages[len(s.Out.Messages)-1].Background = true
+}

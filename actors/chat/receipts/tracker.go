@@ -1,0 +1,148 @@
+// Package receipts tracks how far each member of a room has received and read its messages.
+//
+// A member's ticks are the lowest positions among the receipts that they may see. Ticks never decrease.
+package receipts
+
+import (
+	"math"
+	"slices"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// flushEvery is the minimum time between two flushes, in ms.
+const flushEvery = 1000
+
+// Viewers describes who may see a user's receipts, according to the user's shard.
+type Viewers struct {
+	Everyone  bool     // the default: everyone or nobody
+	But       []string // the exceptions to the default, sorted
+	Invisible bool     // the user is invisible, so their receipts do not advance
+}
+
+// Tracker holds the receipts of one room. The zero value has none.
+//
+// Acknowledgements change receipts only in memory. Flush stores them before it publishes any ticks, so a crash loses
+// only positions that nobody has seen, and clients acknowledge those again.
+type Tracker struct {
+	all       *Receipts // nil until Load or Enable
+	dueAt     int64     // 0 if nothing has changed since the last flush
+	flushedAt int64
+}
+
+// Load reads the stored receipts, unless they are in memory.
+func (t *Tracker) Load(rows core.Rows) {
+	if t.all == nil {
+		t.Enable()
+		rows.Get(schema.ReceiptsRow(), t.all)
+	}
+}
+
+// Enable starts tracking, without any members.
+func (t *Tracker) Enable() { t.all = &Receipts{} }
+
+// Disable discards all receipts.
+func (t *Tracker) Disable() { t.all, t.dueAt = nil, 0 }
+
+// Row returns the value to store.
+func (t *Tracker) Row() *Receipts { return t.all }
+
+// Of returns a member's receipt, or nil.
+func (t *Tracker) Of(user string) *Receipt {
+	for _, r := range t.all.GetMembers() {
+		if r.User == user {
+			return r
+		}
+	}
+	return nil
+}
+
+// Add gives a member a receipt that starts at the entry that added them.
+func (t *Tracker) Add(user string, number uint32, since uint64) {
+	t.all.Members = append(t.all.Members, &Receipt{
+		User: user, Number: number, Delivered: since, Read: since, Since: since,
+	})
+}
+
+// Remove deletes a member's receipt.
+func (t *Tracker) Remove(user string) {
+	t.all.Members = slices.DeleteFunc(t.all.Members, func(r *Receipt) bool { return r.User == user })
+}
+
+// Record advances a member's receipt and updates who may see it.
+func (t *Tracker) Record(user string, delivered, read uint64, v *Viewers) {
+	r := t.Of(user)
+	r.Delivered, r.Read, r.HiddenFrom = max(r.Delivered, delivered, read), read, nil
+	for _, other := range t.all.Members {
+		if _, excepted := slices.BinarySearch(v.But, other.User); excepted == v.Everyone {
+			r.HiddenFrom = append(r.HiddenFrom, other.Number)
+		}
+	}
+}
+
+// ScheduleFlush makes a flush due as soon as the rate allows.
+func (t *Tracker) ScheduleFlush(now int64) { t.dueAt = max(now, t.flushedAt+flushEvery) }
+
+// DueAt returns when to call Flush, in Unix ms, or 0.
+func (t *Tracker) DueAt() int64 { return t.dueAt }
+
+// Flush returns pushes for the members whose ticks have advanced. Members with equal ticks share one push. The caller
+// must store Row.
+func (t *Tracker) Flush(room string, now int64) (pushes []kernel.Publish) {
+	t.dueAt, t.flushedAt = 0, now
+	index := map[[2]uint64]int{}
+	for _, r := range t.all.Members {
+		if !r.advanceTicks(t.all.Members) {
+			continue
+		}
+		key := [2]uint64{r.TicksDelivered, r.TicksRead}
+		if _, known := index[key]; !known {
+			index[key] = len(pushes)
+			ticks := &wire.Ticks{Room: room, Delivered: r.TicksDelivered, Read: r.TicksRead}
+			pushes = append(pushes, kernel.Publish{Push: &wire.Push{Ticks: []*wire.Ticks{ticks}}})
+		}
+		p := &pushes[index[key]]
+		p.Users = append(p.Users, r.User)
+	}
+	return pushes
+}
+
+// sees reports whether a member may see another member's receipt.
+func (r *Receipt) sees(other *Receipt) bool {
+	return r.User != other.User && !slices.Contains(other.HiddenFrom, r.Number)
+}
+
+// advanceTicks moves a member's ticks to the lowest receipt that they see, and reports whether that is an advance.
+func (r *Receipt) advanceTicks(all []*Receipt) bool {
+	delivered, read := uint64(math.MaxUint64), uint64(math.MaxUint64)
+	for _, other := range all {
+		if r.sees(other) {
+			delivered, read = min(delivered, other.Delivered), min(read, other.Read)
+		}
+	}
+	if read == math.MaxUint64 || delivered <= r.TicksDelivered && read <= r.TicksRead {
+		return false
+	}
+	r.TicksDelivered, r.TicksRead = max(r.TicksDelivered, delivered), max(r.TicksRead, read)
+	return true
+}
+
+// List returns who has received or read a message, as a user may see it. It uses only stored receipts.
+func List(rows core.Rows, user string, m *schema.Member, offset uint64) *wire.ReceiptsReply {
+	stored, viewer, reply := &Receipts{}, &Receipt{User: user, Number: m.Number}, &wire.ReceiptsReply{}
+	rows.Get(schema.ReceiptsRow(), stored)
+	for _, other := range stored.Members {
+		switch {
+		// A receipt from before the viewer joined could not list the viewer in HiddenFrom.
+		case !viewer.sees(other) || offset <= max(other.Since, m.Since):
+		case other.Read >= offset:
+			reply.Read = append(reply.Read, other.User)
+		case other.Delivered >= offset:
+			reply.Delivered = append(reply.Delivered, other.User)
+		}
+	}
+	return reply
+}

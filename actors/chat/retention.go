@@ -1,0 +1,60 @@
+package chat
+
+import (
+	"cmp"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+)
+
+// The number of entries that one step trims: on a timer, and while it appends a message.
+const (
+	trimsPerTimer = 200
+	trimsPerSend  = 4
+)
+
+func (r *Room) keepMs() int64 {
+	return int64(cmp.Or(r.settings.GetKeepMs(), uint64(limits.KeepFor.Milliseconds())))
+}
+
+func (r *Room) keepBytes() uint64 { return cmp.Or(r.settings.GetKeepBytes(), limits.KeepBytes) }
+
+// trimTime returns when to trim an entry. That is slightly after it expires, so that entries are trimmed in batches.
+func (r *Room) trimTime(writtenAt int64) int64 { return writtenAt + r.keepMs() + r.keepMs()/1000 }
+
+// trimLog deletes up to n of the oldest entries that exceed the room's retention. It returns when to trim again, or 0
+// if the log is empty.
+func (s *Step) trimLog(n uint64) (next int64) {
+	h, first := s.head, s.head.First
+	s.Rows.Each(schema.EntryRow(first), schema.EntryRow(h.Offset), func(at core.Row, read func(proto.Message)) bool {
+		e := &schema.Entry{}
+		read(e)
+		switch writtenAt := int64(e.Message.At); {
+		case writtenAt+s.room.keepMs() > s.Now && h.Bytes <= s.room.keepBytes():
+			next = s.room.trimTime(writtenAt)
+			return false
+		case at.Offset == first+n:
+			next = s.Now + 1
+			return false
+		}
+		s.Write(at, nil)
+		s.removeMessage(e, true)
+		h.First, h.Trimmed, h.Bytes = at.Offset+1, e.Message.Count, h.Bytes-min(h.Bytes, e.Size())
+		return true
+	})
+	return next
+}
+
+// trimOnSend trims a few entries with each new message, so that a full log does not grow however busy the room is.
+func (s *Step) trimOnSend() {
+	overdue := s.head.MaintenanceAt <= s.Now
+	if !overdue && s.head.Bytes <= s.room.keepBytes() {
+		return
+	}
+	if next := s.trimLog(trimsPerSend); overdue && s.head.ListCursor == "" {
+		s.head.MaintenanceAt = max(next, s.Now+time.Minute.Milliseconds())
+	}
+}

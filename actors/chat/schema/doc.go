@@ -1,0 +1,9 @@
+// Package schema defines what a persistent room stores, and the messages that it exchanges with conversation lists.
+//
+// # Reading order
+//
+//	schema.proto  the values
+//	rows.go       the keys, and functions that read rows
+//	member.go     roles
+//	entry.go      properties of log entries
+package schema

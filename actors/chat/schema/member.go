@@ -1,0 +1,40 @@
+package schema
+
+import "slices"
+
+// Role ranks what a user may do in a room. Each role includes the permissions of the lower ones.
+type Role = uint32
+
+// The roles, in ascending order.
+const (
+	NoRole Role = iota
+	Ordinary
+	Moderator
+	Owner
+	Backend // the rank of the backend as a caller; never stored
+)
+
+var roleNames = [...]string{"", "member", "moderator", "owner"}
+
+// ParseRole returns the role with a name on the wire, and whether there is one.
+func ParseRole(name string) (Role, bool) {
+	i := slices.Index(roleNames[:], name)
+	return Role(max(i, 0)), i > 0
+}
+
+// RoleName returns the name of the user's role on the wire.
+func (m *Member) RoleName() string { return roleNames[min(m.Role, Owner)] }
+
+// IsMember reports whether the user currently belongs to the room.
+func (m *Member) IsMember() bool { return m.Role != NoRole }
+
+// InAudience reports whether the user is covered by the value of a setting such as `enter` or `send`.
+func (m *Member) InAudience(audience string, now int64) bool {
+	switch audience {
+	case "everyone":
+		return m.BannedUntil <= now
+	case "moderators":
+		return m.Role >= Moderator
+	}
+	return m.IsMember()
+}

@@ -1,0 +1,69 @@
+package schema
+
+import (
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+)
+
+// Key prefixes of a room's rows. An uppercase prefix is followed by a number. The kernel also uses 'k', and a lobby
+// uses 'i', 'l', 't' and 'w'.
+const (
+	OfSettings  = 's'
+	OfDocument  = 'd'
+	OfReceipts  = 'v'
+	OfMember    = 'm' // by user
+	OfEntry     = 'E' // by offset
+	OfReactions = 'r' // by offset and Member.Number
+	OfTail      = 'T' // by offset
+	OfNothing   = '-' // never stored; deleting it gives a step the write that its messages need
+)
+
+// SettingsRow returns the row of the wire.RoomSettings.
+func SettingsRow() core.Row { return core.Row{Kind: OfSettings} }
+
+// DocumentRow returns the row of the wire.RoomDocument.
+func DocumentRow() core.Row { return core.Row{Kind: OfDocument} }
+
+// ReceiptsRow returns the row with the receipts of all members.
+func ReceiptsRow() core.Row { return core.Row{Kind: OfReceipts} }
+
+// MemberRow returns the row of a Member.
+func MemberRow(user string) core.Row { return core.Row{Kind: OfMember, ID: user} }
+
+// EntryRow returns the row of an Entry.
+func EntryRow(offset uint64) core.Row { return core.Row{Kind: OfEntry, Offset: offset} }
+
+// TailRow returns the row of a StreamTail.
+func TailRow(offset uint64) core.Row { return core.Row{Kind: OfTail, Offset: offset} }
+
+// ReactionsRow returns the row of a member's ReactionKeys for a message.
+func ReactionsRow(offset uint64, member uint32) core.Row {
+	return core.Row{Kind: OfReactions, ID: fmt.Sprintf("%016x%08x", offset, member)}
+}
+
+// ReadEntry returns the entry at an offset, or nil if it is not retained.
+func ReadEntry(rows core.Rows, offset uint64) *Entry {
+	if e := new(Entry); rows.Get(EntryRow(offset), e) {
+		return e
+	}
+	return nil
+}
+
+// ReadTail returns the tail of a streamed message, which is empty if none is stored.
+func ReadTail(rows core.Rows, offset uint64) *StreamTail {
+	tail := &StreamTail{}
+	rows.Get(TailRow(offset), tail)
+	return tail
+}
+
+// EachMember visits the stored Member rows in order, starting at a user ID, until visit returns false.
+func EachMember(rows core.Rows, from string, visit func(user string, m *Member) bool) {
+	rows.Each(MemberRow(from), MemberRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
+		m := &Member{}
+		read(m)
+		return visit(at.ID, m)
+	})
+}

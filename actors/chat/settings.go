@@ -1,0 +1,114 @@
+package chat
+
+import (
+	"cmp"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/document"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+func init() {
+	Register((*wire.Command).GetRoomSet, Command[*wire.RoomSet]{Access: Members, Handle: handleSet})
+}
+
+// handleSet changes the settings and the document atomically. Each part of the document requires its own role.
+func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
+	switch {
+	case m.Settings != nil && !s.HasRole(me, schema.Owner):
+		return kernel.Reject(core.Denied, "only the owner can change settings")
+	case m.IfVer != 0 && m.IfVer != s.head.Ver:
+		r = s.ReplyWithState()
+		r.Code, r.Message = core.Conflict, "the room has changed since if_ver"
+	case m.Settings.GetLobby() == nil:
+	case !s.extended():
+		return kernel.Reject(core.BadRequest, "room.set.settings.lobby: an existing room cannot become a lobby")
+	default:
+		r = s.ext.CheckSettings(m.Settings.Lobby)
+	}
+	if !r.OK() {
+		return r
+	}
+	change := &wire.RoomChange{}
+	if m.Document != nil {
+		if r = s.patchDocument(m.Document, s.rank(me)); !r.OK() {
+			return r
+		}
+		change.Document = &wire.RoomDocument{Public: m.Document.Public, Members: m.Document.Members}
+	}
+	if m.Settings != nil {
+		change.Settings = s.changeSettings(m.Settings)
+	}
+	// Subscribers who are not members must not receive the members' part.
+	s.fetchRequired = m.Document.GetMembers() != "" && (s.room.settings.Enter == "everyone" || s.Effects.RevokedAll)
+	s.head.Ver = s.head.Offset + 1
+	if s.appendAsCaller(&wire.RoomMessage{RoomChange: change}, me); s.extended() {
+		s.ext.SettingsChanged(m)
+	}
+	return s.ReplyWithState()
+}
+
+// changeSettings applies a change to an existing room, starts the work that follows from it, and returns it as applied.
+func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
+	wasClosed := s.room.settings.GetClosed()
+	change = s.applySettings(change)
+	s.Effects.RevokedAll = change.Enter != ""
+	if change.KeepMs != nil || change.KeepBytes != nil {
+		s.head.MaintenanceAt = s.Now + 1
+	}
+	if wasClosed != s.room.settings.GetClosed() {
+		s.head.ListCursor = "\x00"
+		s.updateAllLists()
+	}
+	return change
+}
+
+// applySettings stores a change of the settings, and returns it as applied.
+func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
+	current, defaults := s.room.settings, s.Env.Defaults
+	if change = proto.CloneOf(change); change != nil && !s.In.Backend {
+		restrictSettings(change, current, defaults)
+	}
+	if change.GetKeepMs() == wire.NoEnd && change.KeepBytes == nil && current.KeepBytes == nil {
+		// The built-in size limit would delete history that is meant to be kept forever.
+		change.KeepBytes = new(cmp.Or(defaults.GetKeepBytes(), wire.NoEnd))
+	}
+	wire.ChangeSettings(current, change)
+	s.Write(schema.SettingsRow(), current)
+	return change
+}
+
+// restrictSettings limits a client's change to what the defaults of the room's kind allow.
+func restrictSettings(change, current, defaults *wire.RoomSettings) {
+	capLimit(change.KeepMs, current.GetKeepMs(), defaults.GetKeepMs(), uint64(limits.KeepFor.Milliseconds()))
+	capLimit(change.KeepBytes, current.GetKeepBytes(), defaults.GetKeepBytes(), limits.KeepBytes)
+	capLimit(change.MaxMembers, current.GetMaxMembers(), defaults.GetMaxMembers(), limits.Members)
+	if change.Lobby != nil && defaults.GetLobby().GetServer() != "" {
+		change.Lobby.Server = ""
+	}
+	if change.Lobby != nil && defaults.GetLobby().GetOwner() != "" {
+		change.Lobby.Owner = ""
+	}
+}
+
+// capLimit caps a requested limit at the kind's default, or at the room's current limit if that is higher. A client
+// that sends back the settings it received must not undo what the backend has raised. Zero means builtIn.
+func capLimit[N uint32 | uint64](requested *N, current, ofKind, builtIn N) {
+	if requested != nil {
+		*requested = min(*requested, max(cmp.Or(current, builtIn), cmp.Or(ofKind, builtIn)))
+	}
+}
+
+func (s *Step) patchDocument(patches *wire.RoomDocument, role schema.Role) kernel.Reply {
+	d := &wire.RoomDocument{}
+	s.ReadRow(schema.DocumentRow(), d)
+	r := document.Patch(d, patches, role)
+	if r.OK() {
+		s.Write(schema.DocumentRow(), d)
+	}
+	return r
+}

@@ -1,0 +1,196 @@
+package chat
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/receipts"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Env is a room's Input.Env: what edge nodes and other shards have found out for a command, and the node's settings.
+type Env struct {
+	NoConsent []string           // users whom the caller must not make members
+	Friends   []string           // users who have approved the caller as a contact
+	Viewers   *receipts.Viewers  // who may see the caller's receipts; nil if unknown
+	Pages     int                // the number of rooms whose history pages share one reply
+	Defaults  *wire.RoomSettings // the default settings for the room's kind
+	Push      bool               // push notifications are enabled
+}
+
+// Effects is a room's Output.Effects.
+type Effects struct {
+	Entries    []*wire.RoomMessage // the new entries, as members receive them
+	Revoked    []string            // users who may have lost access to the room
+	RevokedAll bool                // any occupant may have lost access
+	Index      []IndexEntry        // changes to the erasure index, to commit with the writes
+	Forgotten  bool                // an ephemeral lobby has deleted its last row
+}
+
+// Step is a room while it handles one input.
+//
+// A handler must finish its checks before its first change: a rejected command writes nothing and leaves the Room as it
+// was. Rows does not show the step's own writes, so use Member and ReadRow for rows that the step may have changed.
+// Values passed to Write are encoded after the step, so later changes to them are stored too.
+type Step struct {
+	Now     int64 // Unix ms
+	In      *kernel.Input
+	Env     *Env
+	Rows    core.Rows
+	Out     kernel.Output
+	Effects Effects
+
+	room    *Room
+	head    *schema.Head // the room's
+	ext     Extension    // may be nil
+	time    time.Time
+	command *registration // nil if the command is unknown
+
+	previousNamed  []uint64   // Entry.PreviousNamed of the next entry
+	keepRejection  bool       // see KeepRejection
+	fetchRequired  bool       // not all subscribers may see the new entries
+	hidden         *wire.Push // a new entry that only its author receives
+	author         string     // the user who receives hidden
+	firstPublishes [2]kernel.Publish
+}
+
+// NewStep starts a step. To change the room, call Run and then Finish. Without them, the step can answer queries.
+func NewStep(r *Room, now time.Time, in *kernel.Input, env *Env, rows core.Rows, ext Extension) Step {
+	return Step{
+		Now: now.UnixMilli(), In: in, Env: env, Rows: rows,
+		room: r, head: &r.head, ext: ext, time: now, author: cmp.Or(in.User, in.From),
+	}
+}
+
+// Run handles the input.
+func (s *Step) Run() {
+	switch {
+	case s.In.Rejected != nil:
+		s.handleRejected(s.In.Rejected)
+	case s.In.Timer:
+		s.handleTimer()
+	case s.In.Message != nil:
+		s.Out.Reply = s.handleMessage()
+	default:
+		s.Out.Reply = s.handleCommand()
+	}
+}
+
+// Finish completes Out with the timer and the new entries. extensionTimer is when the extension needs a timer, in Unix
+// ms, or 0.
+func (s *Step) Finish(extensionTimer int64) {
+	s.setTimer(extensionTimer)
+	first := s.firstPublishes[:0]
+	if s.hidden != nil { // before the placeholder that all subscribers receive
+		first = append(first, kernel.Publish{Users: []string{s.author}, Push: s.hidden})
+	}
+	if s.fetchRequired {
+		first = append(first, kernel.Publish{FetchRequired: true})
+	} else if len(s.Effects.Entries) > 0 {
+		first = append(first, kernel.Publish{Push: &wire.Push{Messages: s.Effects.Entries}})
+	}
+	s.Out.Publishes = append(first, s.Out.Publishes...)
+	if s.room.idle.Touch(s.time, s.In); len(s.room.members) > membersCached {
+		s.room.members = nil
+	}
+}
+
+// Write stores a row, or deletes it if the value is nil.
+func (s *Step) Write(at core.Row, v proto.Message) {
+	if at == kernel.HeadRow() || at == schema.ReceiptsRow() { // one step can write these once for each of many members
+		s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at })
+	}
+	s.Out.Writes = append(s.Out.Writes, core.Put{Row: at, Value: v})
+	if at.Kind == schema.OfMember && v == nil {
+		delete(s.room.members, at.ID)
+	}
+	if e, ok := v.(*schema.Entry); ok && at.Offset == s.head.LastMessage {
+		s.room.cachePreview(e.Message)
+	}
+}
+
+// WriteHead stores the room's head.
+func (s *Step) WriteHead() { s.Write(kernel.HeadRow(), s.head) }
+
+// deleteRange deletes an inclusive range of rows.
+func (s *Step) deleteRange(from, through core.Row) {
+	s.Out.Writes = append(s.Out.Writes, core.Put{Row: from, Through: through})
+}
+
+// ReadRow reads a row into an empty message, as of this step's last Write to it. It reports whether the row exists.
+func (s *Step) ReadRow(at core.Row, into proto.Message) bool {
+	for _, p := range slices.Backward(s.Out.Writes) {
+		if p.Row == at {
+			if p.Value != nil {
+				proto.Merge(into, p.Value)
+			}
+			return p.Value != nil
+		}
+	}
+	return s.Rows.Get(at, into)
+}
+
+// publish sends a push after the step's entries: to the given users, or to all subscribers if there are none.
+func (s *Step) publish(p *wire.Push, users ...string) {
+	s.Out.Publishes = append(s.Out.Publishes, kernel.Publish{Users: users, Push: p})
+}
+
+// appendAsCaller appends an entry and stores its author's row, through which an erasure finds the entry.
+func (s *Step) appendAsCaller(m *wire.RoomMessage, me *schema.Member) *schema.Entry {
+	if s.In.User != "" {
+		s.RememberUser(s.In.User, me)
+	}
+	return s.appendEntry(m, me)
+}
+
+// skipEvery is the number of an author's entries between the targets of Entry.Skip.
+const skipEvery = 512
+
+// appendEntry is the gate for appending to the log. It assigns the next offset, links the entry into its author's
+// chain, stores it with the head, and publishes it. Pass an empty author for an entry that is in nobody's chain.
+func (s *Step) appendEntry(m *wire.RoomMessage, author *schema.Member) *schema.Entry {
+	h := s.head
+	h.Offset++
+	h.At, h.First = s.Now, max(h.First, 1)
+	m.Room, m.Offset, m.From, m.At, m.Count = s.room.id, h.Offset, s.In.User, uint64(s.Now), h.Count
+	e := &schema.Entry{
+		Message: m, Previous: author.LastEntry, AuthorSent: author.Sent, Skip: author.Skip,
+		PreviousNamed: s.previousNamed,
+	}
+	if s.room.IsLobby() && (len(m.Members) > 0 || m.Lobby != nil || m.RoomChange != nil || m.Asks) {
+		e.Cause = describeCause(s.In)
+	}
+	s.previousNamed, author.LastEntry = nil, m.Offset
+	if author.Entries++; author.Entries%skipEvery == 0 {
+		author.Skip = m.Offset
+	}
+	s.Write(schema.EntryRow(m.Offset), e)
+	if h.Bytes += e.Size(); h.MaintenanceAt == 0 {
+		h.MaintenanceAt = s.room.trimTime(s.Now)
+	}
+	s.WriteHead()
+	s.Effects.Entries = append(s.Effects.Entries, m)
+	return e
+}
+
+// publishInstead changes what subscribers receive for the last appended entry. The stored entry stays as it is.
+func (s *Step) publishInstead(m *wire.RoomMessage) { s.Effects.Entries[len(s.Effects.Entries)-1] = m }
+
+// describeCause names an input for operators.
+func describeCause(in *kernel.Input) string {
+	switch m, _ := in.Message.(*schema.Message); {
+	case in.Timer:
+		return "timer"
+	case m.GetErased():
+		return "erasure"
+	case in.Command.GetMethod() == nil:
+		return "cluster"
+	}
+	return in.Command.Name()
+}

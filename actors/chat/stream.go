@@ -1,0 +1,118 @@
+package chat
+
+import (
+	"slices"
+	"strings"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// maxTailBytes is the size above which a streamed message's tail is moved into its entry.
+const maxTailBytes = 1 << 10
+
+func init() {
+	Register((*wire.Command).GetAppend, Command[*wire.Append]{Access: Participants, Handle: handleAppend})
+}
+
+// handleAppend adds a chunk to a streamed message. It ignores text that the message already has, so it is idempotent.
+// Each chunk is stored before it is published, but only the end of the stream is an entry.
+func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
+	target := s.reader(me).Message(m.Offset)
+	if target == nil || !s.In.Backend && target.Message.From != s.In.User {
+		return rejectNoMessage("append.offset")
+	}
+	tail := schema.ReadTail(s.Rows, m.Offset)
+	text := target.Message.Text + tail.Text
+	chunk, r := newText(text, m)
+	blocked, _ := s.isBlocked(me)
+	switch open := target.Message.Open && (!blocked || target.OnlyFor != ""); {
+	case !open && (chunk != "" || !r.OK()):
+		return kernel.Reject(core.Ended, "the message is not open for streaming")
+	case !r.OK():
+		return r
+	case open:
+		if r = CanSend(s, me); !r.OK() {
+			return r
+		}
+		if tail.Text, tail.At = tail.Text+chunk, s.Now; m.End {
+			s.finishStream(target, tail)
+		} else {
+			s.storeTail(target, tail)
+		}
+	}
+	if chunk != "" && !m.End && target.OnlyFor == "" && !s.room.isRestricted(m.Offset) {
+		push := &wire.AppendPush{Room: s.room.id, Offset: m.Offset, At: uint64(len(text)), Text: chunk}
+		s.publish(&wire.Push{Append: []*wire.AppendPush{push}})
+	}
+	reply := &wire.AppendReply{Length: uint64(len(text) + len(chunk))}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Append{Append: reply}}}
+}
+
+// newText returns the part of a chunk that extends the text.
+func newText(text string, m *wire.Append) (string, kernel.Reply) {
+	if m.At > uint64(len(text)) {
+		return "", kernel.Reject(core.Conflict, "append.at: the text has %d bytes", len(text))
+	}
+	chunk, continues := strings.CutPrefix(m.Text, text[m.At:])
+	switch {
+	case strings.HasPrefix(text[m.At:], m.Text):
+		return "", kernel.Reply{}
+	case !continues:
+		return "", kernel.Reject(core.Conflict, "append.at: different text is already there; the text has %d bytes",
+			len(text))
+	case len(text)+len(chunk) > wire.MaxGrown:
+		return "", kernel.Reject(core.Limit, "a streamed message can have at most %d bytes", wire.MaxGrown)
+	}
+	return chunk, kernel.Reply{}
+}
+
+func (s *Step) storeTail(e *schema.Entry, tail *schema.StreamTail) {
+	if len(tail.Text) > maxTailBytes {
+		s.head.Bytes += uint64(len(tail.Text))
+		e.Message.Text, tail.Text = e.Message.Text+tail.Text, ""
+		s.Write(schema.EntryRow(e.Message.Offset), e)
+		s.WriteHead()
+	}
+	s.Write(schema.TailRow(e.Message.Offset), tail)
+}
+
+// finishStream ends a streamed message with an edit that has its whole text.
+func (s *Step) finishStream(e *schema.Entry, tail *schema.StreamTail) {
+	m := e.Message
+	whole := &wire.RoomMessage{Edits: m.Offset, Body: m.Body, Preview: m.Preview, Text: m.Text + tail.Text}
+	if s.In.User == "" && e.OnlyFor != "" { // only the author could see the edit, and they have stopped sending
+		s.replaceContent(e, whole)
+		return
+	}
+	s.replaceAndLog(s.Member(s.In.User), e, whole)
+}
+
+// closeStream deletes the state of an open stream.
+func (s *Step) closeStream(offset uint64) {
+	s.head.Streams = slices.DeleteFunc(s.head.Streams, func(open *schema.Stream) bool { return open.Offset == offset })
+	s.Write(schema.TailRow(offset), nil)
+	s.WriteHead()
+}
+
+// expireStreams ends streamed messages that have received no chunk for too long.
+func (s *Step) expireStreams() {
+	for _, stream := range slices.Clone(s.head.Streams) {
+		if stream.EndsAt > s.Now {
+			continue
+		}
+		e, tail := schema.ReadEntry(s.Rows, stream.Offset), schema.ReadTail(s.Rows, stream.Offset)
+		switch endsAt := tail.At + limits.StreamSilence.Milliseconds(); {
+		case e == nil:
+			s.closeStream(stream.Offset)
+		case endsAt > s.Now:
+			stream.EndsAt = endsAt
+			s.WriteHead()
+		default:
+			s.finishStream(e, tail)
+			return // several could exceed one proposal, so the timer fires again for the others
+		}
+	}
+}

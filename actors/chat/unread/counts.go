@@ -1,0 +1,60 @@
+package unread
+
+import (
+	"slices"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+)
+
+// Count returns the number of messages from other users that a member has not read.
+func Count(head *schema.Head, m *schema.Member) uint64 {
+	return head.Count - m.ReadCount - (m.Sent - m.ReadSent)
+}
+
+// Mentions returns the number of unread messages that mention a member. A message that mentions everyone is listed in
+// the head and in its author's row, so an offset in both lists is the member's own message and does not count.
+func Mentions(head *schema.Head, m *schema.Member) (n uint64) {
+	count := func(offsets, except []uint64) {
+		for _, at := range offsets {
+			if at > m.Read && !slices.Contains(except, at) {
+				n++
+			}
+		}
+	}
+	count(m.Mentions, head.Mentions)
+	count(head.Mentions, m.Mentions)
+	return n
+}
+
+// AppendRecent appends an offset and keeps the latest 100, which is enough for a client to display "many".
+func AppendRecent(offsets []uint64, offset uint64) []uint64 {
+	offsets = append(offsets, offset)
+	return offsets[max(len(offsets)-100, 0):]
+}
+
+// MarkRead advances a member's read position and reports whether it moved. It walks the member's own entries back to
+// the new position to find how many messages they had sent by then.
+func MarkRead(head *schema.Head, m *schema.Member, rows core.Rows, to uint64) bool {
+	if to = max(min(to, head.Offset), head.First-1); to <= m.Read { // trimmed entries count as read
+		return false
+	}
+	e, sent := &schema.Entry{}, m.Sent
+	m.Read, m.ReadCount = to, head.Trimmed
+	if to == head.Offset {
+		m.ReadCount = head.Count
+	} else if rows.Get(schema.EntryRow(to), e) {
+		m.ReadCount = e.Message.Count
+	}
+	for at := m.LastEntry; at > to && rows.Get(schema.EntryRow(at), e); {
+		if sent = e.AuthorSent; e.Counts() {
+			sent--
+		}
+		if at = e.Previous; e.Skip > to {
+			at = e.Skip
+		}
+	}
+	m.ReadSent = sent
+	m.Mentions = slices.DeleteFunc(m.Mentions, func(at uint64) bool { return at <= to })
+	return true
+}

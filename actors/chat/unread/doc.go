@@ -1,0 +1,13 @@
+// Package unread works out what the members of a room have not read, for conversation lists and push notifications.
+//
+// Each entry records how many messages the room had at that point. That count never decreases, so a member's unread
+// count is the difference between two counts, minus their own messages in between.
+//
+// Sending a message only plans a push round. The round later reports to the notifier of each member who has still not
+// read it. Messages that are read in time therefore cost nothing, and many messages cost as much as one.
+//
+// # Reading order
+//
+//	counts.go  read positions, unread counts and mentions
+//	rounds.go  push rounds
+package unread

@@ -1,0 +1,130 @@
+package unread
+
+import (
+	"slices"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/notify"
+)
+
+const (
+	roundDelay = 1200             // ms after a message, by when connected devices have acknowledged it
+	roundEvery = notify.ReadGrace // minimum ms between rounds; a member who received a message has that long to read it
+	lookBack   = 256              // entries searched for a message to show in a push
+)
+
+// planRound plans a round for the given time, or for the earliest later time that the rate allows.
+func planRound(head *schema.Head, at int64) *schema.Round {
+	if head.NextRound == nil {
+		head.NextRound = &schema.Round{}
+	}
+	r := head.NextRound
+	r.At = core.Earlier(r.At, max(at, head.RoundAt+roundEvery))
+	return r
+}
+
+// PlanMessage plans a round for the message that was just appended.
+func PlanMessage(head *schema.Head, now int64) {
+	if r := planRound(head, now+roundDelay); r.Fresh == 0 {
+		r.Fresh = head.Offset
+	}
+}
+
+// PlanDeletion plans a round that retracts the pushes for a deleted message.
+func PlanDeletion(head *schema.Head, now int64, offset uint64) {
+	r := planRound(head, now+roundDelay)
+	r.Deleted = AppendRecent(r.Deleted, offset)
+}
+
+// RoundDue returns when a round starts or continues, in Unix ms, or 0 if none is planned.
+func RoundDue(head *schema.Head) int64 {
+	if head.Round != nil {
+		return head.Round.At
+	}
+	return head.NextRound.GetAt()
+}
+
+// Scanner finds the messages to report to notifiers. It lasts for one step and reads each entry at most once, however
+// many members it examines.
+type Scanner struct {
+	Head         *schema.Head
+	Rows         core.Rows
+	Now          int64 // Unix ms
+	Epoch        uint64
+	MentionsOnly bool
+
+	entries map[uint64]*schema.Entry
+}
+
+// NeedsReport reports whether a round must report to a member's notifier. If a device has received all new messages,
+// according to the position delivered, it plans another round instead, which gives the member time to read them.
+func (s *Scanner) NeedsReport(round *schema.Round, user string, m *schema.Member, delivered uint64) bool {
+	if slices.ContainsFunc(round.Deleted, func(at uint64) bool { return m.Read < at && at <= m.Notified }) {
+		return true
+	}
+	known := max(m.Read, m.Notified)
+	if Count(s.Head, m) == 0 || s.lastMessage(user, m, known, s.Head.LastMessage) == nil {
+		return false
+	}
+	if round.Fresh != 0 && delivered >= round.Fresh && s.lastMessage(user, m, known, round.Fresh-1) == nil {
+		planRound(s.Head, s.Now)
+		return false
+	}
+	return true
+}
+
+// Report returns what a member has not read up to an offset. It updates m.Notified, so the caller must store m.
+func (s *Scanner) Report(user string, m *schema.Member, upTo uint64, deleted []uint64) *notify.Unread {
+	u := &notify.Unread{Epoch: s.Epoch, Read: m.Read, Deleted: deleted}
+	if u.Last = s.lastMessage(user, m, m.Read, upTo); u.Last != nil {
+		u.Count, u.Urgent = Count(s.Head, m), s.lastMention(user, m, m.Read, upTo)
+	}
+	m.Notified = u.Last.GetOffset()
+	return u
+}
+
+// lastMessage returns the last message in (after, upTo] that a member should be notified of, or nil.
+func (s *Scanner) lastMessage(user string, m *schema.Member, after, upTo uint64) *notify.Teaser {
+	if s.MentionsOnly {
+		return s.lastMention(user, m, after, upTo)
+	}
+	for at := upTo; at > after && upTo-at < lookBack; at-- {
+		if t := s.teaser(user, at); t != nil {
+			return t
+		}
+	}
+	return nil
+}
+
+// lastMention returns the last message in (after, upTo] that mentions a member, or nil.
+func (s *Scanner) lastMention(user string, m *schema.Member, after, upTo uint64) (last *notify.Teaser) {
+	for _, offsets := range [][]uint64{m.Mentions, s.Head.Mentions} {
+		for _, at := range slices.Backward(offsets) {
+			if at > max(after, last.GetOffset()) && at <= upTo {
+				if t := s.teaser(user, at); t != nil {
+					last = t
+				}
+			}
+		}
+	}
+	return last
+}
+
+// teaser returns what a push to a user would show of an entry, or nil if the entry causes no push.
+func (s *Scanner) teaser(user string, offset uint64) *notify.Teaser {
+	e, cached := s.entries[offset]
+	if !cached {
+		if s.entries == nil {
+			s.entries = map[uint64]*schema.Entry{}
+		}
+		e = schema.ReadEntry(s.Rows, offset)
+		s.entries[offset] = e
+	}
+	if e == nil || !e.Counts() || e.Message.Deleted || e.Message.From == user {
+		return nil
+	}
+	m := e.Message
+	mention := slices.Contains(m.Mentions, user) || slices.Contains(m.Mentions, schema.MentionAll)
+	return &notify.Teaser{Offset: offset, From: m.From, Preview: m.Preview, Mention: mention}
+}

@@ -1,0 +1,12 @@
+// Package conversations is the durable actor for a user's conversation list. It does no I/O.
+//
+// The list lives in the user's shard. It stores which persistent rooms the user belongs to, their settings for each,
+// and their scheduled messages. Read positions and unread counts are stored in the rooms (package chat). Rooms report
+// changes of membership to the list, so it also knows every room that an erasure of the user must visit.
+//
+// # Reading order
+//
+//	conversations.proto  the row of a conversation
+//	list.go              the actor, memberships and settings
+//	scheduled.go         scheduled messages
+package conversations

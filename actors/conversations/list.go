@@ -1,0 +1,162 @@
+package conversations
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Lists is the kind of the actor that holds a user's conversation list. Its ID is the user's.
+var Lists = &kernel.Kind{
+	Name: chat.ListKind, Messages: []proto.Message{&schema.Message{}},
+	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &list{user: user} },
+}
+
+// Env is a list's Input.Env.
+type Env struct {
+	// Blocks reports whether the list's user has blocked another user. If it is nil, they have blocked nobody.
+	Blocks func(other string) bool
+}
+
+// Effects is a list's Output.Effects.
+type Effects struct {
+	Joined string // a room that was added to the list
+}
+
+// Key prefixes of a list's rows.
+const (
+	OfConversation = 'c' // by room
+	OfLeft         = 'l' // by room: the room is not in the list, but it still names the user
+	OfScheduled    = 'q' // by client ID
+)
+
+func conversationRow(room string) core.Row { return core.Row{Kind: OfConversation, ID: room} }
+
+// IndexWrite returns the write that records whether a room outside a user's list names that user.
+func IndexWrite(room string, named bool) core.Put {
+	put := core.Put{Row: core.Row{Kind: OfLeft, ID: room}}
+	if named {
+		put.Value = &Conversation{}
+	}
+	return put
+}
+
+// Find returns a user's settings for a room, or nil if the room is not in their list.
+func Find(rows core.Rows, room string) *wire.ConversationSettings {
+	c := &Conversation{}
+	rows.Get(conversationRow(room), c)
+	return c.Settings
+}
+
+// IsFull reports whether a list has reached chat.MaxConversations.
+func IsFull(rows core.Rows) bool {
+	n := 0
+	rows.Each(conversationRow(""), conversationRow("\xff"), func(core.Row, func(proto.Message)) bool {
+		n++
+		return true
+	})
+	return n >= chat.MaxConversations
+}
+
+// list holds nothing in memory. A room has at most one of the rows OfConversation and OfLeft.
+type list struct {
+	kernel.IdleTimer
+	user string
+}
+
+// Step implements kernel.Actor.
+func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
+	l.Touch(now, in)
+	c := in.Command
+	m, _ := in.Message.(*schema.Message)
+	_, membership := m.GetWhat().(*schema.Message_Member)
+	switch {
+	case c.GetConversations() != nil:
+		out.Reply = listConversations(rows)
+	case c.GetConversation() != nil:
+		out.Reply = l.changeSettings(c.GetConversation(), rows, &out)
+	case c.GetSend() != nil:
+		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.handleSend(in) })
+	case c.GetScheduled() != nil:
+		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.handleScheduled(in) })
+	case in.Timer:
+		out.Reply = withSchedule(now, rows, &out, (*schedule).sendDue)
+	case m.GetFailed() != nil:
+		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
+	case membership:
+		out.Reply = updateMembership(now, in, m, rows, &out)
+	default:
+		out.Reply = kernel.Reject(core.BadRequest, "unknown command")
+	}
+	return out
+}
+
+// listConversations returns the rooms with the user's settings. The edge node gets the rest from each room.
+func listConversations(rows core.Rows) kernel.Reply {
+	reply := &wire.ConversationsReply{}
+	rows.Each(conversationRow(""), conversationRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
+		c := &Conversation{}
+		read(c)
+		reply.Conversations = append(reply.Conversations, &wire.Conversation{Room: at.ID, Settings: c.Settings})
+		return true
+	})
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Conversations{Conversations: reply}}}
+}
+
+// updateMembership adds or removes the room that sent a message. A direct room learns in return whether the user has
+// blocked their peer.
+func updateMembership(
+	now time.Time, in *kernel.Input, m *schema.Message, rows core.Rows, out *kernel.Output,
+) kernel.Reply {
+	room := in.From
+	switch listed := Find(rows, room) != nil; {
+	case m.GetMember() && listed:
+	case !m.GetMember():
+		if out.Writes = append(out.Writes, IndexWrite(room, !m.Ended)); listed {
+			out.Writes = append(out.Writes, core.Put{Row: conversationRow(room)})
+		}
+	case IsFull(rows):
+		return chat.RejectFullList()
+	default:
+		c := &Conversation{Since: now.UnixMilli(), Settings: &wire.ConversationSettings{}}
+		out.Writes = append(out.Writes, core.Put{Row: conversationRow(room), Value: c}, IndexWrite(room, false))
+		out.Effects = &Effects{Joined: room}
+	}
+	if m.GetMember() && m.Peer != "" {
+		blocks := kernel.EnvOf[Env](in).Blocks
+		out.Send(chat.RoomKind, room, &schema.Message{
+			What: &schema.Message_Blocks{Blocks: blocks != nil && blocks(m.Peer)},
+		})
+	}
+	return kernel.Reply{}
+}
+
+// changeSettings updates the user's settings for a conversation and publishes them to all of their devices.
+func (l *list) changeSettings(m *wire.ConversationSet, rows core.Rows, out *kernel.Output) kernel.Reply {
+	c, room := &Conversation{}, m.Room
+	if m.User != "" {
+		room = wire.DirectRoom(l.user, m.User)
+	}
+	if !rows.Get(conversationRow(room), c) {
+		return kernel.Reject(core.NotFound, "there is no room %s", room)
+	}
+	if m.MutedUntil != nil {
+		c.Settings.MutedUntil = *m.MutedUntil
+	}
+	if m.Hidden != nil {
+		c.Settings.Hidden = *m.Hidden
+	}
+	if m.Marked != nil {
+		c.Settings.Marked = *m.Marked
+	}
+	out.Writes = append(out.Writes, core.Put{Row: conversationRow(room), Value: c})
+	push := &wire.Push{Conversations: []*wire.Conversation{{Room: room, Settings: c.Settings}}}
+	out.Publishes = []kernel.Publish{{Users: []string{l.user}, Push: push}}
+	return kernel.Reply{}
+}

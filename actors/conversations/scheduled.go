@@ -1,0 +1,153 @@
+package conversations
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+const (
+	maxScheduled = 100
+	maxAhead     = 366 * 24 * time.Hour
+	sendsPerStep = 16 // keeps a step within one proposal
+)
+
+// schedule holds a user's scheduled messages for one step. When a message is due, the list removes it and sends it to
+// its room in the same write. The room posts it like any other message from the user, or returns it with the reason for
+// the rejection. A failed message stays in the list, and is not sent again until the user changes it.
+type schedule struct {
+	now      int64 // Unix ms
+	rows     core.Rows
+	out      *kernel.Output
+	messages []*schema.Scheduled
+}
+
+func scheduledRow(clientID string) core.Row { return core.Row{Kind: OfScheduled, ID: clientID} }
+
+// withSchedule loads the scheduled messages, calls handle, and sets the timer for the earliest remaining message.
+func withSchedule(now time.Time, rows core.Rows, out *kernel.Output, handle func(*schedule) kernel.Reply) kernel.Reply {
+	s := &schedule{now: now.UnixMilli(), rows: rows, out: out}
+	rows.Each(scheduledRow(""), scheduledRow("\xff"), func(_ core.Row, read func(proto.Message)) bool {
+		m := &schema.Scheduled{}
+		read(m)
+		s.messages = append(s.messages, m)
+		return true
+	})
+	before := s.sortByDue()
+	reply := handle(s)
+	if next := s.sortByDue(); next != before {
+		if out.Timer.Cancel = before; next != 0 {
+			out.Timer.At = max(next, s.now+1)
+		}
+	}
+	return reply
+}
+
+// sortByDue sorts the messages and returns when the first one is due, or 0.
+func (s *schedule) sortByDue() int64 {
+	slices.SortStableFunc(s.messages, func(a, b *schema.Scheduled) int {
+		return cmp.Compare(a.Message.Send.Due, b.Message.Send.Due)
+	})
+	for _, m := range s.messages {
+		if m.Message.Failed == "" {
+			return int64(m.Message.Send.Due)
+		}
+	}
+	return 0
+}
+
+func (s *schedule) add(m *schema.Scheduled) kernel.Reply {
+	s.messages = append(s.messages, m)
+	s.out.Writes = append(s.out.Writes, core.Put{Row: scheduledRow(m.Message.Send.ClientId), Value: m})
+	return kernel.Reply{}
+}
+
+func (s *schedule) remove(m *schema.Scheduled) {
+	s.messages = slices.DeleteFunc(s.messages, func(other *schema.Scheduled) bool { return other == m })
+	s.out.Writes = append(s.out.Writes, core.Put{Row: scheduledRow(m.Message.Send.ClientId)})
+}
+
+func (s *schedule) tooFarAhead(due uint64) bool { return due > uint64(s.now+maxAhead.Milliseconds()) }
+
+// handleSend schedules a new message, once per client ID.
+func (s *schedule) handleSend(in *kernel.Input) kernel.Reply {
+	m := proto.CloneOf(in.Command.GetSend())
+	if m.User != "" {
+		m.Room, m.User = wire.DirectRoom(in.User, m.User), ""
+	}
+	record, row := &kernel.DedupeRecord{}, kernel.DedupeRow("", in.ClientID)
+	switch known := s.rows.Get(row, record); {
+	case known && record.Digest != in.Digest:
+		return kernel.RejectReusedID()
+	case known:
+	case in.ClientID.Expired(s.now):
+		return kernel.RejectExpiredID()
+	case Find(s.rows, m.Room) == nil:
+		return kernel.Reject(core.NotFound, "there is no room %s", m.Room)
+	case s.tooFarAhead(m.Due):
+		return kernel.Reject(core.BadRequest, "send.due: must be at most a year from now")
+	case len(s.messages) >= maxScheduled:
+		return kernel.Reject(core.Limit, "a user can have at most %d scheduled messages", maxScheduled)
+	default:
+		record.At, record.Digest = s.now, in.Digest
+		s.out.Writes = append(s.out.Writes, core.Put{Row: row, Value: record})
+		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: m}, Backend: in.Backend})
+	}
+	reply := &wire.SendReply{ClientId: m.ClientId, At: uint64(record.At)}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Send{Send: reply}}}
+}
+
+// handleScheduled changes or cancels a message, if the command names one, and lists the scheduled messages.
+func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
+	m := in.Command.GetScheduled()
+	i := slices.IndexFunc(s.messages, func(other *schema.Scheduled) bool {
+		return other.Message.Send.ClientId == m.ClientId && other.Message.Send.Room == m.Room
+	})
+	switch {
+	case m.ClientId == "":
+	case i < 0:
+		return kernel.Reject(core.NotFound, "scheduled.client_id: no such message; it may have been sent or cancelled")
+	case s.tooFarAhead(m.Due):
+		return kernel.Reject(core.BadRequest, "scheduled.due: must be at most a year from now")
+	default:
+		send := s.messages[i].Message.Send
+		if s.remove(s.messages[i]); m.Cancel {
+			break
+		}
+		if send.Due = cmp.Or(m.Due, send.Due); m.Body != "" {
+			send.Body, send.Preview = m.Body, m.Preview
+		}
+		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send}, Backend: in.Backend})
+		s.sortByDue()
+	}
+	reply := &wire.ScheduledReply{}
+	for _, other := range s.messages {
+		if m.Room == "" || m.Room == other.Message.Send.Room {
+			reply.Messages = append(reply.Messages, other.Message)
+		}
+	}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Scheduled{Scheduled: reply}}}
+}
+
+// sendDue sends the messages that are due to their rooms.
+func (s *schedule) sendDue() kernel.Reply {
+	for _, m := range slices.Clone(s.messages) {
+		switch send := m.Message.Send; {
+		case m.Message.Failed != "" || send.Due > uint64(s.now):
+		case len(s.out.Messages) == sendsPerStep:
+			s.out.Timer.At = s.now + 1
+		default:
+			s.remove(m)
+			s.out.Send(chat.RoomKind, send.Room, &schema.Message{What: &schema.Message_Scheduled{Scheduled: m}})
+		}
+	}
+	return kernel.Reply{}
+}

@@ -1,0 +1,48 @@
+package kernel
+
+import (
+	"encoding/binary"
+	"time"
+
+	"muster/actors/core"
+)
+
+// ClientID is a command's client_id: a UUIDv7 or a ULID. Both start with their creation time.
+type ClientID [16]byte
+
+// An actor accepts a client ID whose time is at most MaxIDAge in the past and at most MaxIDAhead in the future. The
+// shard deletes its DedupeRow about an hour after MaxIDAge.
+const (
+	MaxIDAge   = 24 * time.Hour
+	MaxIDAhead = 10 * time.Minute
+)
+
+// IsZero reports whether the command has no client ID.
+func (id ClientID) IsZero() bool { return id == ClientID{} }
+
+// Time returns the ID's creation time in Unix ms.
+func (id ClientID) Time() int64 { return int64(binary.BigEndian.Uint64(id[:8]) >> 16) }
+
+// Expired reports whether the ID is outside the period in which a retry can be recognized.
+func (id ClientID) Expired(now int64) bool {
+	return id.Time() < now-MaxIDAge.Milliseconds() || id.Time() > now+MaxIDAhead.Milliseconds()
+}
+
+// OfDedupe is the key prefix of a DedupeRecord.
+const OfDedupe = 'k'
+
+// DedupeRow returns the row of the DedupeRecord for a user's client ID. The shard stores these rows by hour, apart from
+// the actor's other rows, and deletes them when they expire.
+func DedupeRow(user string, id ClientID) core.Row {
+	return core.Row{Kind: OfDedupe, ID: user, Client: id}
+}
+
+// RejectExpiredID is the reply to a command whose client ID is Expired.
+func RejectExpiredID() Reply {
+	return Reject(core.IDExpired, "client_id is more than 24 hours old or too far in the future")
+}
+
+// RejectReusedID is the reply to a command whose digest differs from the one recorded for its client ID.
+func RejectReusedID() Reply {
+	return Reject(core.IDReused, "client_id was already used with a different body")
+}

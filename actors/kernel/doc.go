@@ -1,0 +1,15 @@
+// Package kernel is the contract between a shard and its durable actors. It knows no feature and does no I/O.
+//
+// A durable actor is a state machine that keeps its state in rows. The shard calls Step with one Input: a command, a
+// message from another actor or a timer. The actor reads the rows that it needs and returns an Output. The shard then
+// commits the writes, publishes, and replies, in that order.
+//
+// Whatever only one kind of actor needs travels in Input.Env and Output.Effects. Each kind defines its own types for
+// them and for its messages.
+//
+// # Reading order
+//
+//	actor.go     Actor, Kind and the idle timer
+//	step.go      Input, Output and Reply
+//	clientid.go  client IDs, which make commands idempotent; kernel.proto has their stored record
+package kernel

@@ -1,0 +1,123 @@
+package kernel
+
+import (
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// Caller identifies the sender of a command.
+type Caller struct {
+	User    string // empty if the backend acts for itself
+	Backend bool   // the backend sent the command, for itself or for User, so every permission is granted
+}
+
+// Input is the cause of one step. Exactly one of Command, Message, Rejected and Timer is set.
+type Input struct {
+	Caller
+	Command  *wire.Command // already validated by an edge node
+	ClientID ClientID      // the command's client_id; zero if it has none
+	Digest   uint64        // a hash of the parts of the command that a retry must not change
+
+	From    string        // the ID of the actor that sent Message
+	Message proto.Message // of a type in Kind.Messages
+
+	Rejected *Message // an earlier message of this actor, which its recipient rejected
+	Timer    bool     // the time in Output.Timer or Actor.Deadline has come
+
+	Resumed bool // the input is repeated after Output.Wait
+	Env     any  // what the shard knows that only this kind of actor needs; see EnvOf
+}
+
+// EnvOf returns Input.Env as a *T, or a zero T if the input has none.
+func EnvOf[T any](in *Input) *T { return pointerTo[T](in.Env) }
+
+// EffectsOf returns Output.Effects as a *T, or a zero T if the output has none.
+func EffectsOf[T any](out *Output) *T { return pointerTo[T](out.Effects) }
+
+func pointerTo[T any](v any) *T {
+	if v == nil {
+		return new(T)
+	}
+	return v.(*T)
+}
+
+// Output is the result of one step. The shard commits Writes, Messages, Events and Timer atomically, then sends
+// Publishes, then sends Reply. It stores Messages and Events only together with a write. The values in Writes may alias
+// the actor's state, so the shard must encode them before the next step.
+//
+// Reply and Publishes are sent by pointer, so they must not share anything that a later step modifies. For the same
+// reason, a step must not modify Input.Command.
+type Output struct {
+	Writes    []core.Put
+	Messages  []Message
+	Events    []Event
+	Timer     Timer
+	Publishes []Publish // in order
+	Reply     Reply
+
+	Wait       bool // do not reply yet: repeat the input after the actor's next message or timer
+	Redeliver  bool // Input.Message is only partly handled: do not acknowledge it
+	Unfinished bool // a deletion in batches has more to do: repeat the input as soon as the shard has capacity
+
+	Effects any // what the shard must do for only this kind of actor; see EffectsOf
+}
+
+// Message goes to another actor of the same application, usually in another shard. It is delivered exactly once, and
+// in order with other messages between the same two actors.
+type Message struct {
+	To         core.Actor // without the application, which the shard adds
+	Body       proto.Message
+	Background bool // the reply does not wait for its delivery
+}
+
+// Send adds a message for the actor of a kind with an ID. An empty kind addresses a user.
+func (o *Output) Send(kind, id string, body proto.Message) {
+	o.Messages = append(o.Messages, Message{To: core.Actor{Kind: kind, Key: core.Key{User: id}}, Body: body})
+}
+
+// Awaits reports whether the reply must wait until other actors have accepted their messages.
+func (o *Output) Awaits() bool {
+	return slices.ContainsFunc(o.Messages, func(m Message) bool { return !m.Background })
+}
+
+// Event is an event for the backend.
+type Event struct {
+	Type, User string
+	Data       any // encoded with encoding/json
+}
+
+// Timer changes the actor's stored timer, which fires on whichever node leads the shard. Times are in Unix ms.
+type Timer struct {
+	At     int64 // when to send Input.Timer; 0 sets no new timer
+	Cancel int64 // an earlier At that no longer applies; 0 cancels none
+}
+
+// Publish is a push to connected clients. It is not stored.
+type Publish struct {
+	Users         []string // the recipients; nil for all subscribers of the actor
+	Push          *wire.Push
+	FetchRequired bool // instead of Push: not all subscribers may see the change, so each must fetch it
+}
+
+// Reply answers a command or a message. The zero value is a success without a body.
+type Reply struct {
+	Code    core.Code
+	Message string
+	WaitMs  int64  // with a rejection: how long to wait before a retry can succeed
+	Data    string // with a rejection: JSON for the client
+	Body    *wire.Reply
+	Refused []string // users for whom the command hit the limit in Message; it succeeded for all others
+}
+
+// Reject returns a reply with an error code and a formatted message.
+func Reject(code core.Code, format string, args ...any) Reply {
+	return Reply{Code: code, Message: fmt.Sprintf(format, args...)}
+}
+
+// OK reports whether the reply is a success.
+func (r Reply) OK() bool { return r.Code == core.OK }

@@ -1,0 +1,82 @@
+package lobby
+
+import (
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/actorstest"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/cluster/injected"
+)
+
+var lobbyCheckers = injected.Checkers{
+	{Name: "rows restore", Says: "read back"},
+	{Name: "exact seats", Says: "over capacity"},
+	{Name: "exact seats", Says: "is given again"},
+	{Name: "snapshot and entries", Says: "snapshot and entries"},
+	{Name: "members are seats", Says: "members are not"},
+	{Name: "refusals", Says: "is refused changes"},
+	{Name: "no seat idle", Says: "a seat is free"},
+	{Name: "on time", Says: "overdue"},
+	{Name: "nothing left", Says: "what is left"},
+}
+
+func lobbyDefect(name, by string, b lobbyBug) injected.Bug {
+	return injected.Bug{Name: name, In: "lobby", By: by, Within: 50, Sample: 50,
+		Try: func(_ *testing.T, seed uint64) (checker, said string) {
+			if _, said := simulateLobby(seed, b); said != "" {
+				return lobbyCheckers.Of(said), said
+			}
+			return "", ""
+		}}
+}
+
+// spectators has a lobby go by another number of them than its members were told.
+func spectators(n uint32) lobbyBug {
+	return lobbyBug{room: func(r *Room) { r.Settings().Lobby.Spectators = proto.Uint32(n) }}
+}
+
+var lobbyDefects = []injected.Bug{
+	lobbyDefect("invite not stored", "rows restore", lobbyBug{out: actorstest.LoseWrites(func(p core.Put) bool {
+		return p.Kind == seating.OfInvite
+	})}),
+	lobbyDefect("spectators have no limit", "exact seats", spectators(100)),
+	lobbyDefect("FULL returned despite a free seat", "no seat idle", spectators(0)),
+	lobbyDefect("entry omits a seat change", "snapshot and entries",
+		lobbyBug{out: func(in *kernel.Input, out *kernel.Output) {
+			if in.Command.GetLobbySeat() != nil && len(effects(*out).Entries) > 0 &&
+				len(effects(*out).Entries[0].Members) > 1 {
+				effects(*out).Entries[0] = proto.CloneOf(effects(*out).Entries[0])
+				effects(*out).Entries[0].Members = effects(*out).Entries[0].Members[1:]
+			}
+		}}),
+	lobbyDefect("kicked player stays a member", "members are seats",
+		lobbyBug{out: func(in *kernel.Input, out *kernel.Output) {
+			if in.Command.GetRoomRemove() != nil {
+				actorstest.LoseWrites(func(p core.Put) bool { return p.Kind == schema.OfMember })(in, out)
+			}
+		}}),
+	lobbyDefect("lobby sets no timer", "on time", lobbyBug{out: func(_ *kernel.Input, out *kernel.Output) {
+		out.Timer.At = 0
+	}}),
+	lobbyDefect("erasure misses invited users", "nothing left",
+		lobbyBug{out: func(in *kernel.Input, out *kernel.Output) {
+			if in.Command.GetLobbyInvite() != nil {
+				effects(*out).Index = nil
+			}
+		}}),
+	lobbyDefect("client IDs outlive their lobby", "nothing left",
+		lobbyBug{out: actorstest.LoseWrites(func(p core.Put) bool {
+			return p.Kind == kernel.OfDedupe && p.Value == nil
+		})}),
+}
+
+// TestBugs shows that each injected bug turns its checker red.
+func TestBugs(t *testing.T) { injected.Found(t, lobbyDefects) }
+
+// TestVerification compares the table in docs/internals/verification.md with the injected bugs.
+func TestVerification(t *testing.T) { injected.Table(t, lobbyDefects) }

@@ -1,0 +1,111 @@
+package lobby
+
+import (
+	"cmp"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/clients/wire"
+)
+
+// CodeKind is the name of Codes.
+const CodeKind = "code"
+
+// Codes is the kind of the actor that knows which lobby owns a code. Its ID is the code. A lobby picks a random code,
+// requests it from that actor, and shows it only after it is granted.
+var Codes = &kernel.Kind{
+	Name: CodeKind, ByRoom: true, Messages: []proto.Message{&seating.Message{}},
+	Restore: func(string, core.Rows, uint64) kernel.Actor { return &codeActor{} },
+}
+
+// codeActor holds nothing in memory, and has no row while its code is free.
+type codeActor struct{ kernel.IdleTimer }
+
+// CodeOwner returns the lobby that owns a code, given the rows of the code's actor. It is empty if the code is free.
+func CodeOwner(rows core.Rows) string {
+	holder := &seating.CodeHolder{}
+	rows.Get(kernel.HeadRow(), holder)
+	return holder.Room
+}
+
+// Step implements kernel.Actor.
+func (c *codeActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
+	c.Touch(now, in)
+	m, _ := in.Message.(*seating.Message)
+	switch owner := CodeOwner(rows); {
+	case m.GetCode():
+		owner = cmp.Or(owner, in.From)
+		// The row is written even if it is unchanged, because messages are stored only with a write.
+		out.Writes = []core.Put{{Row: kernel.HeadRow(), Value: &seating.CodeHolder{Room: owner}}}
+		out.Send(chat.RoomKind, in.From, &seating.Message{What: &seating.Message_Granted{Granted: owner == in.From}})
+	case m != nil && owner == in.From:
+		out.Writes = []core.Put{{Row: kernel.HeadRow()}}
+	}
+	return out
+}
+
+func newCode(random uint64) string {
+	var code [wire.LobbyCodeLength]byte
+	for i := range code {
+		code[i] = wire.LobbyCodeLetters[random>>(5*i)&31]
+	}
+	return string(code[:])
+}
+
+// sendToCode requests a code, or frees it.
+func (s *step) sendToCode(code string, request bool) {
+	s.chat.Out.Send(CodeKind, code, &seating.Message{What: &seating.Message_Code{Code: request}})
+}
+
+// requestedCode returns the lobby's code, whether or not it has been granted, or "".
+func (s *step) requestedCode() (code string) {
+	if seats := s.seats(); seats != nil {
+		code, _ = seats.Code()
+	}
+	return code
+}
+
+// applyCodeGrant applies the answer to a request. If the code was taken, ensureCode requests another one.
+func (s *step) applyCodeGrant(code string, granted bool) {
+	switch {
+	case code != s.requestedCode(): // the lobby has freed it in the meantime
+	case granted:
+		s.seats().SetCode(code, true)
+	default:
+		s.seats().SetCode("", false)
+	}
+}
+
+// ensureCode picks a code if the settings require one, and drops it otherwise. The reply to room.create waits for it.
+func (s *step) ensureCode() {
+	seats := s.seats()
+	if seats == nil {
+		return
+	}
+	switch code, granted := seats.Code(); {
+	case !seats.Settings.GetCode():
+		seats.SetCode("", false)
+		return
+	case granted:
+		return
+	case code == "":
+		seats.SetCode(newCode(s.env.Random), false)
+	}
+	out := &s.chat.Out
+	out.Wait = out.Wait || out.Reply.Body.GetRoomCreate() != nil
+}
+
+// freeStaleCode frees a code that has led a join to a room that does not have it. That can happen after shards are
+// restored from backups of different ages.
+func (s *step) freeStaleCode(typed string) {
+	if code, _ := wire.LobbyCode(typed); code != "" && code != s.requestedCode() {
+		s.chat.Write(core.Row{Kind: schema.OfNothing}, nil) // messages are stored only with a write
+		s.sendToCode(code, false)
+	}
+}

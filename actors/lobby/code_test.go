@@ -1,0 +1,92 @@
+package lobby
+
+import (
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/actorstest"
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// codeWorld is lobbies and codes, whose dice always give 0 first, and then 1.
+type codeWorld struct {
+	rows  map[core.Actor]actorstest.Table
+	tells []sentTell
+}
+
+type sentTell struct {
+	kernel.Message
+	from string
+}
+
+// step restores an actor for each input, as after a failover.
+func (w *codeWorld) step(of core.Actor, in *kernel.Input) kernel.Output {
+	if w.rows[of] == nil {
+		w.rows[of] = actorstest.Table{}
+	}
+	restore := map[string]*kernel.Kind{chat.RoomKind: Rooms, CodeKind: Codes}[of.Kind].Restore
+	out := restore(of.User, w.rows[of], 0).Step(time.Unix(1e9, 0), in, w.rows[of])
+	w.rows[of].Put(out.Writes)
+	for _, t := range out.Messages {
+		if t.To.Kind == chat.RoomKind || t.To.Kind == CodeKind {
+			w.tells = append(w.tells, sentTell{t, of.User})
+		}
+	}
+	return out
+}
+
+func (w *codeWorld) settle() {
+	for ; len(w.tells) > 0; w.tells = w.tells[1:] {
+		w.step(w.tells[0].To, &kernel.Input{From: w.tells[0].from, Message: w.tells[0].Body, Env: &Env{Random: 1}})
+	}
+}
+
+func (w *codeWorld) ask(room string, c *wire.Command) kernel.Output {
+	return w.step(core.Actor{Kind: chat.RoomKind, Key: core.Key{User: room}}, &kernel.Input{
+		Caller: actorstest.As("ann"), Command: c,
+	})
+}
+
+func (w *codeWorld) holder(code string) string {
+	return CodeOwner(w.rows[core.Actor{Kind: CodeKind, Key: core.Key{User: code}}])
+}
+
+var createWithCode = &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{
+	Settings: &wire.RoomSettings{Lobby: &wire.LobbySettings{Code: proto.Bool(true)}},
+}}}
+
+func TestTwoLobbiesWantOneCode(t *testing.T) {
+	w := &codeWorld{rows: map[core.Actor]actorstest.Table{}}
+	for _, room := range []string{"game:a", "game:b", "game:gone"} {
+		if out := w.ask(room, createWithCode); !out.Wait || effects(out).Entries[0].Lobby.Code != "" {
+			t.Errorf("%s is answered, or tells a code, before it has one: %v", room, effects(out).Entries)
+		}
+	}
+	w.ask("game:gone", &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{}}})
+	w.settle()
+	for room, want := range map[string]string{"game:a": "000000", "game:b": "100000"} {
+		out := w.ask(room, createWithCode)
+		if got := out.Reply.Body.GetRoomCreate().Lobby.Code; out.Wait || got != want || w.holder(want) != room {
+			t.Errorf("%s has %q, and %s is of %q", room, got, want, w.holder(want))
+		}
+	}
+}
+
+func TestCodeIsFreeWhenItsLobbyDeniesIt(t *testing.T) {
+	w := &codeWorld{rows: map[core.Actor]actorstest.Table{}}
+	w.ask("game:a", createWithCode)
+	w.settle()
+	join := &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{Code: "ooo-ooo"}}}
+	for _, want := range []string{"game:a", ""} {
+		w.ask("game:a", join)
+		if w.settle(); w.holder("000000") != want {
+			t.Errorf("it is of %q, not of %q", w.holder("000000"), want)
+		}
+		delete(w.rows, core.Actor{Kind: chat.RoomKind, Key: core.Key{User: "game:a"}}) // as by a restore
+	}
+}

@@ -1,0 +1,123 @@
+package lobby
+
+import (
+	"cmp"
+	"slices"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/clients/wire"
+)
+
+func init() {
+	register((*wire.Command).GetLobbySeat, (*step).handleSeat)
+	register((*wire.Command).GetLobbyReady, (*step).handleReady)
+	register((*wire.Command).GetLobbyStart, (*step).handleStart, ownerOnly)
+	register((*wire.Command).GetLobbyOwner, (*step).handleOwner, ownerOnly)
+}
+
+var ownerOnly = chat.RequireRole(schema.Owner, "only the owner of the lobby may do that")
+
+// register adds a lobby command to the room's registry. Only a lobby's members and the backend can send it, and they
+// must also pass the given rules.
+func register[T any](get func(*wire.Command) *T, handle func(*step, *T) kernel.Reply, rules ...chat.Rule) {
+	chat.Register(get, chat.Command[*T]{
+		Access: chat.Invitees, Rules: slices.Insert(rules, 0, seatedInLobby),
+		Handle: func(s *chat.Step, _ *schema.Member, m *T) kernel.Reply { return handle(s.Extension().(*step), m) },
+	})
+}
+
+// seatedInLobby is the chat.Rule that the room is a lobby, and that the caller is a member or the backend.
+func seatedInLobby(s *chat.Step, me *schema.Member) kernel.Reply {
+	switch ext, _ := s.Extension().(*step); {
+	case ext == nil:
+		return kernel.Reject(core.BadRequest, "unknown command")
+	case ext.seats() == nil:
+		return kernel.Reject(core.BadRequest, "the room %s is not a lobby", ext.room.ID())
+	case !s.HasRole(me, schema.Ordinary):
+		return rejectNoSeat()
+	}
+	return kernel.Reply{}
+}
+
+// authorizeQuery applies the checks of a lobby command to a query.
+func (s *step) authorizeQuery() kernel.Reply {
+	return s.chat.Authorize(s.chat.Member(s.caller()), chat.Invitees, seatedInLobby)
+}
+
+func rejectNoSeat() kernel.Reply {
+	return kernel.Reject(core.NotMember, "the user has no seat in the lobby")
+}
+
+var methods = new(wire.Command).ProtoReflect().Descriptor().Oneofs().ByName("method")
+
+// checkTerm rejects a command that names an owner's term that is over, even if the same user is the owner again.
+func (s *step) checkTerm() kernel.Reply {
+	seats, c := s.seats(), s.chat.In.Command
+	if seats == nil || c.GetMethod() == nil || !s.callerHas(schema.Ordinary) {
+		return kernel.Reply{}
+	}
+	request := c.ProtoReflect().Get(c.ProtoReflect().WhichOneof(methods)).Message().Interface()
+	if m, ok := request.(interface{ GetTerm() uint64 }); ok && m.GetTerm() != 0 && m.GetTerm() != seats.Term() {
+		return kernel.Reject(core.Conflict, "term %d is outdated: the lobby is in term %d", m.GetTerm(), seats.Term())
+	}
+	return kernel.Reply{}
+}
+
+// handleSeat moves users to other seat types, and changes the caller's seat data.
+func (s *step) handleSeat(m *wire.LobbySeat) kernel.Reply {
+	seats, moderator := s.seats(), s.callerHas(schema.Moderator)
+	if m.Data != nil && !seats.Member(s.caller()) {
+		return rejectNoSeat()
+	}
+	var wants []seating.Want
+	for _, move := range m.Moves {
+		want := seating.Want{User: cmp.Or(move.User, s.caller()), Type: move.Type}
+		switch {
+		case moderator:
+		case want.User != s.caller():
+			return kernel.Reject(core.Denied, "only moderators can move other users")
+		case seats.Running(): // otherwise a spectator could bypass the backfill limit
+			return kernel.Reject(core.Locked, "only moderators can move users while the game is running")
+		case !seats.Chooses(want):
+			return kernel.Reject(core.Denied, "only moderators can assign or vacate seats of this type")
+		}
+		wants = append(wants, want)
+	}
+	return s.withSeatData(m.Data, func() kernel.Reply { return s.annotateFull(seats.Move(wants)) })
+}
+
+// finishLifecycleCommand turns the result of a command that can change the phase into its reply.
+func (s *step) finishLifecycleCommand(result kernel.Reply) kernel.Reply {
+	if !result.OK() {
+		return result
+	}
+	s.phaseChange = true
+	return s.chat.ReplyWithState()
+}
+
+func (s *step) handleReady(m *wire.LobbyReady) kernel.Reply {
+	return s.finishLifecycleCommand(s.seats().Ready(s.caller(), m.Ready))
+}
+
+func (s *step) handleStart(m *wire.LobbyStart) kernel.Reply {
+	if m.Cancel {
+		return s.finishLifecycleCommand(s.seats().Cancel())
+	}
+	return s.finishLifecycleCommand(s.seats().Start(s.caller()))
+}
+
+// handleOwner makes another member the owner, or names the owner's successors.
+func (s *step) handleOwner(m *wire.LobbyOwner) kernel.Reply {
+	if m.User == "" {
+		return s.finishLifecycleCommand(s.seats().Name(m.Successors))
+	}
+	r := s.seats().MayOwn(m.User)
+	if r.OK() && m.User != s.room.Head().Owner {
+		s.chat.LogMembers(s.setOwner(nil, m.User))
+	}
+	return s.finishLifecycleCommand(r)
+}

@@ -1,0 +1,77 @@
+package lobby
+
+import (
+	"testing"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Ways into a lobby, and into its game, that have to stay shut.
+
+func TestInviteIsUsedUp(t *testing.T) {
+	h := newHall(t, `"capacity":4`, "bob")
+	h.gets(core.Denied, "bob", `"lobby.invite":{"users":["cat"],"hold":true}`)
+	h.does("bob", `"lobby.invite":{"users":["cat"]}`)
+	h.joins("cat", core.OK)
+	if invited, _ := h.room.seats.Guests(); invited != nil {
+		t.Errorf("%v are still invited", invited)
+	}
+}
+
+func TestOnlyItsOwnCodeAndMembersLeadIn(t *testing.T) {
+	h := emptyHall(t)
+	h.does("ann", `"room.create":{"kind":"game","settings":{"lobby":{"code":true,"joinable":true}}}`)
+	for _, way := range []string{`"code":"AAAAAA"`, `"friend":"zoe"`} {
+		if r := h.asks("bob", `"room.join":{`+way+`}`).Reply; r.Code != core.NotFound {
+			t.Errorf("%s: %d %s", way, r.Code, r.Message)
+		}
+	}
+	h.does("bob", `"room.join":{"friend":"ann"}`)
+}
+
+func TestLineWaitsForLockAndBackfill(t *testing.T) {
+	h := newHall(t, `"capacity":2,"countdown_ms":0,"server":"none"`, "bob")
+	h.does("cat", `"room.join":{"wait":true}`)
+	h.does("ann", `"room.set":{"settings":{"lobby":{"locked":true}}}`)
+	h.does("bob", `"room.quit":{}`)
+	h.is("open ann*")
+	h.does("ann", `"lobby.start":{}`)
+	h.does("ann", `"room.set":{"settings":{"lobby":{"locked":false}}}`)
+	h.is("in_game/started ann*+")
+	h.does("ann", `"lobby.server":{"backfill":1}`)
+	h.is("in_game/started ann*+ cat")
+}
+
+func TestGameIsForItsPlayers(t *testing.T) {
+	h := newHall(t, `"countdown_ms":0,"server":"none"`)
+	h.does("bob", `"room.join":{"type":"spectator"}`)
+	h.does("ann", `"lobby.start":{}`)
+	h.gets(core.Locked, "bob", `"lobby.seat":{"moves":[{}]}`)
+	h.gets(core.Ended, "", `"lobby.server":{"launch":"an earlier one","end":true}`)
+	h.does("ann", `"lobby.token":{}`)
+	token := &wire.Command{Method: &wire.Command_LobbyToken{LobbyToken: &wire.LobbyToken{}}}
+	if r := h.step(&kernel.Input{Caller: kernel.Caller{User: "zoe", Backend: true},
+		Command: token}).Reply; r.Code != core.NotMember {
+		t.Errorf("the application asks for the token of a stranger: %d %s", r.Code, r.Message)
+	}
+}
+
+func TestSpectatorsAloneStartNoGame(t *testing.T) {
+	h := newHall(t, `"start":"ready"`)
+	h.does("ann", `"lobby.seat":{"moves":[{"type":"spectator"}]}`)
+	h.is("open ann*")
+}
+
+func TestOwnerAndFlagOutlastAnOutage(t *testing.T) {
+	h := newHall(t, `"capacity":4`, "bob")
+	h.readies("ann")
+	h.connects(false, "ann")
+	h.wait(4 * time.Second)
+	h.failover(time.Minute)
+	h.connects(true, "bob")
+	h.is("open ann*+~ bob")
+	h.turns(6*time.Second, "open ann~ bob*")
+}

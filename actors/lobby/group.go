@@ -1,0 +1,103 @@
+package lobby
+
+import (
+	"slices"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/clients/wire"
+)
+
+// In an exclusive group, each user's seats actor (package match) must grant a seat before it is taken. A command that
+// gives seats therefore runs twice. The first time, it makes them pending and waits. The second time, it finds them
+// taken, or it is rejected.
+
+// joiners returns the users to whom a command would give seats.
+func joiners(in *kernel.Input) (users []string) {
+	switch m := in.Command.GetMethod().(type) {
+	case *wire.Command_RoomCreate:
+		return append(slices.Clip(m.RoomCreate.Members), in.User)
+	case *wire.Command_RoomAdd:
+		return m.RoomAdd.Users
+	case *wire.Command_RoomJoin:
+		for _, c := range kernel.EnvOf[Env](in).Party.With(in.User) {
+			users = append(users, c.User)
+		}
+	}
+	return users
+}
+
+// StillWaits implements kernel.Waiter.
+func (r *Room) StillWaits(in *kernel.Input) bool {
+	return r.seats != nil && r.Settings().Lobby.GetGroup() != "" && slices.ContainsFunc(joiners(in), r.seats.Pends)
+}
+
+// awaitsGroup reports whether the command must not run, because its seats are pending or were not granted. It then
+// sets the output.
+func (s *step) awaitsGroup() bool {
+	in := s.chat.In
+	if s.seats() != nil && s.room.StillWaits(in) && (in.Backend || s.Expects(in.User)) {
+		s.chat.Out.Wait = true
+		return true
+	}
+	if in.Resumed {
+		for _, user := range joiners(in) {
+			if r, rejected := s.room.rejections[user]; rejected {
+				s.chat.Out.Reply = r
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// requestGroupSeats is takeSeats for an exclusive group. A client cannot add a user who has not asked for it, because
+// that would use up the user's seat in the group or, with `switch`, remove them from their game.
+func (s *step) requestGroupSeats(wants []seating.Want) kernel.Reply {
+	in, seats := s.chat.In, s.seats()
+	if in.Resumed && len(wants) > 0 { // one of the users may have been kicked or erased in the meantime
+		return kernel.Reject(core.Busy, "the seats were released before the join completed")
+	}
+	for _, w := range wants {
+		if w.User != in.User && !in.Backend && s.env.Party.Members == nil && !s.chat.Member(w.User).Asking {
+			return kernel.Reject(core.Denied, "users cannot be added to a lobby in a group; invite %s instead", w.User)
+		}
+	}
+	join, create := in.Command.GetRoomJoin(), in.Command.GetRoomCreate()
+	request := &seating.Claim{First: s.room.Head().Offset == 0, Party: join.GetParty()}
+	users, r := seats.Claim(wants, request, in.User, join.GetSwitch() || create.GetSwitch())
+	s.room.rejections.Clear(users)
+	s.chat.Out.Wait = r.OK() && slices.ContainsFunc(wants, func(w seating.Want) bool { return seats.Pends(w.User) })
+	return s.annotateFull(r)
+}
+
+// applyVerdict applies the decision of a user's seats actor.
+func (s *step) applyVerdict(user string, v *seating.Verdict) {
+	decided := s.seats().Hear(user, v)
+	if !decided.Taken {
+		s.room.rejections.Record(decided.Users, user, "room", v)
+		return
+	}
+	if s.notifyParty(decided.Party); decided.Maker != "" && s.room.Head().Owner == "" {
+		s.chat.LogMembers(s.chat.SetRole([]string{decided.Maker}, schema.Owner, 0))
+	}
+}
+
+// sendHoldings notifies the seats actors of the users whose seats have changed. If the seats that a lobby was created
+// with are not granted, it discards the lobby, so that the creator can try again with `switch`.
+func (s *step) sendHoldings() {
+	seats := s.seatStep
+	if seats == nil {
+		return
+	}
+	if seats.Mend(); seats.Stillborn && s.room.Exists() && s.room.Head().LastJoin == 0 {
+		rejections := s.room.rejections // the waiting room.create still needs its answer
+		s.chat.Discard()
+		s.room.rejections = rejections
+	}
+	for _, n := range seats.Notices {
+		s.chat.Out.Send(seating.SeatsKind, n.User, &seating.Message{What: &seating.Message_Hold{Hold: n.Hold}})
+	}
+}

@@ -1,0 +1,208 @@
+package lobby
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/actorstest"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/clients/wire"
+)
+
+// hall is a lobby that stays in memory and is ticked, as in a shard. After each step what a client would make of its
+// entries has to be its snapshot.
+type hall struct {
+	*world
+	room     *Room
+	around   seating.World
+	here     map[string]bool
+	seen     *wire.Lobby
+	reasons  map[string]string // why users have no seat
+	launches []string          // that the webhook was asked for
+	letters  []Notice
+	awake    bool // as the shard's index has it
+}
+
+// newHall has Ann make a lobby, and others join it. All are connected.
+func newHall(t *testing.T, settings string, others ...string) *hall {
+	h := emptyHall(t)
+	h.here["ann"] = true
+	h.does("ann", `"room.create":{"kind":"game","settings":{"join":"everyone","lobby":{`+settings+`}}}`)
+	for _, user := range others {
+		h.joins(user, core.OK)
+	}
+	return h
+}
+
+func emptyHall(t *testing.T) *hall {
+	h := &hall{world: newWorld(t), here: map[string]bool{}, seen: &wire.Lobby{}, reasons: map[string]string{}}
+	h.around = seating.World{Name: h.id, Term: 1, Here: func(user string) bool { return h.here[user] }}
+	h.room = Restore(h.id, h.rows, 1)
+	return h
+}
+
+func (h *hall) step(in *kernel.Input) kernel.Output {
+	h.t.Helper()
+	if !in.Timer && h.room.NeedsTimer(h.now) {
+		h.step(&kernel.Input{Timer: true})
+	}
+	env := kernel.EnvOf[Env](in)
+	in.Env, env.World = env, h.around
+	out := h.take(h.room.Step(h.now, in, h.rows))
+	for _, m := range effects(out).Entries {
+		h.hear(m)
+	}
+	if effects(out).Launch != nil {
+		h.launches = append(h.launches, effects(out).Launch.Lobby.Launch)
+	}
+	if effects(out).Awake != nil {
+		h.awake = *effects(out).Awake
+	}
+	if slices.ContainsFunc(effects(out).Counters, func(c Counter) bool {
+		return c >= BrokenCapacity && c <= BrokenOwners
+	}) {
+		h.t.Fatalf("%s, %v: an invariant is broken: %v, %v", in.User, in.Command, effects(out).Counters,
+			effects(out).Entries)
+	}
+	h.letters = append(h.letters, effects(out).Notices...)
+	if stored := h.stored(); stored != nil && !proto.Equal(stored, h.seen) {
+		h.t.Fatalf("the rows say\n%v\nand the entries\n%v", stored, h.seen)
+	}
+	return out
+}
+
+// stored is the lobby as its next leader would read it; nil: it has ended.
+func (h *hall) stored() *wire.Lobby {
+	return snapshot(Restore(h.id, h.rows, 1), h.rows)
+}
+
+func (h *hall) hear(m *wire.RoomMessage) {
+	seats, named := h.seen.Seats, map[string]bool{}
+	for _, c := range m.Members {
+		if named[c.User] || c.Seat.GetOwner() != (c.Role == "owner") {
+			h.t.Fatalf("%s is named twice, or its role and its seat differ: %v", c.User, m)
+		}
+		named[c.User], h.reasons[c.User] = true, c.Reason
+		seats = slices.DeleteFunc(seats, func(s *wire.Seat) bool { return s.User == c.User })
+		if seat := proto.CloneOf(c.Seat); seat != nil {
+			seat.User, seats = c.User, append(seats, seat)
+		}
+	}
+	slices.SortFunc(seats, func(a, b *wire.Seat) int { return cmp.Compare(a.Number, b.Number) })
+	if len(slices.DeleteFunc(slices.Clone(seats), func(s *wire.Seat) bool { return !s.Owner })) > 1 {
+		h.t.Fatalf("two owners: %v", seats)
+	}
+	h.seen = proto.CloneOf(cmp.Or(m.Lobby, h.seen))
+	h.seen.Seats = seats
+}
+
+func (h *hall) asks(user, command string) kernel.Output {
+	h.t.Helper()
+	return h.step(actorstest.Command(user, command))
+}
+
+// gets gives a command that has to end so.
+func (h *hall) gets(code core.Code, user, command string) kernel.Output {
+	h.t.Helper()
+	out := h.asks(user, command)
+	if out.Reply.Code != code || code != core.OK && len(out.Writes) > 0 {
+		h.t.Fatalf(
+			"%s, %s: %d %q, %d rows; want %d",
+			user,
+			command,
+			out.Reply.Code,
+			out.Reply.Message,
+			len(out.Writes),
+			code,
+		)
+	}
+	return out
+}
+
+func (h *hall) does(user, command string) kernel.Output {
+	h.t.Helper()
+	return h.gets(core.OK, user, command)
+}
+
+func (h *hall) joins(user string, code core.Code) {
+	h.t.Helper()
+	h.here[user] = true
+	h.gets(code, user, `"room.join":{}`)
+}
+
+func (h *hall) readies(users ...string) {
+	h.t.Helper()
+	for _, user := range users {
+		h.does(user, `"lobby.ready":{"ready":true}`)
+	}
+}
+
+// connects has users come or go.
+func (h *hall) connects(there bool, users ...string) {
+	h.t.Helper()
+	for _, user := range users {
+		h.here[user] = there
+	}
+	h.room.MarkDirty()
+	h.wait(0)
+}
+
+// wait lets time pass. The room is stepped when it asks for that, and at no other time.
+func (h *hall) wait(d time.Duration) {
+	h.t.Helper()
+	end := h.now.Add(d)
+	for n := 0; h.room.timerDue() != 0 && h.room.timerDue() <= end.UnixMilli(); n++ {
+		if n > 1000 {
+			h.t.Fatal("the lobby does not come to rest")
+		}
+		h.now = time.UnixMilli(max(h.room.timerDue(), h.now.UnixMilli()))
+		h.step(&kernel.Input{Timer: true})
+	}
+	h.now = end
+}
+
+// failover has another leader read the lobby after an outage, before any edge has announced who is there.
+func (h *hall) failover(outage time.Duration) {
+	h.t.Helper()
+	h.now = h.now.Add(outage)
+	h.around.Term, h.around.Opened, h.around.Outage = h.around.Term+1, h.now.UnixMilli(), outage.Milliseconds()
+	h.room = Restore(h.id, h.rows, 1)
+	clear(h.here)
+	h.wait(0)
+}
+
+// is compares phase, cause and seats with a text such as "open/timeout ann*+ bob~": * owns, + is ready, ~ is away.
+func (h *hall) is(want string) {
+	h.t.Helper()
+	got := strings.TrimSuffix(h.seen.Phase+"/"+h.seen.Cause, "/")
+	for _, s := range h.seen.Seats {
+		mark := func(is bool, sign string) string { return map[bool]string{true: sign}[is] }
+		got += fmt.Sprint(" ", s.User, mark(s.Owner, "*"), mark(s.Ready, "+"),
+			mark(s.State == seating.Disconnected, "~"))
+	}
+	if h.stored() == nil {
+		got = "ended"
+	}
+	if got != want {
+		h.t.Fatalf("the lobby is %q, want %q", got, want)
+	}
+}
+
+// turns wants the lobby to stay as it is for just less than a time, and to be another at its end.
+func (h *hall) turns(after time.Duration, want string) {
+	h.t.Helper()
+	before := h.last
+	if h.wait(after - time.Millisecond); h.last != before {
+		h.t.Fatalf("the lobby has changed before %v were over: %v", after, h.seen)
+	}
+	h.wait(time.Millisecond)
+	h.is(want)
+}

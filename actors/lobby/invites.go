@@ -1,0 +1,132 @@
+package lobby
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/clients/wire"
+)
+
+// defaultInviteMs is how long an invite is valid if the command has no ttl_ms.
+const defaultInviteMs = 600_000
+
+func init() {
+	register((*wire.Command).GetLobbyReserve, (*step).handleReserve,
+		chat.RequireRole(schema.Moderator, "only moderators can reserve seats"))
+	register((*wire.Command).GetLobbyInvite, (*step).handleInvite)
+}
+
+// handleReserve reserves seats, or ends reservations.
+func (s *step) handleReserve(m *wire.LobbyReserve) kernel.Reply {
+	if m.End {
+		for _, user := range chat.SortedSet(m.Users) {
+			s.seats().Revoke(user)
+		}
+		return s.chat.ReplyWithState()
+	}
+	users, r := s.eligibleGuests(m.Users)
+	if r.OK() {
+		until := s.chat.Now + int64(cmp.Or(m.TtlMs, seating.Hold))
+		r = s.annotateFull(s.seats().Give(seating.Group(users, m.Type), seating.Reserved, until))
+	}
+	if !r.OK() {
+		return r
+	}
+	return s.chat.ReplyWithState()
+}
+
+// handleInvite invites users and notifies them, or revokes invites. In an open lobby, any member can send a plain
+// invite.
+func (s *step) handleInvite(m *wire.LobbyInvite) kernel.Reply {
+	seats, join := s.seats(), s.room.Settings().Join
+	open := join == "everyone" || join == "friends"
+	if !s.callerHas(schema.Moderator) && (!open || m.Hold || m.End || seats.Assigned(m.Type)) {
+		return kernel.Reject(core.Denied, "only moderators can send or end this kind of invite")
+	}
+	if m.End {
+		for _, user := range chat.SortedSet(m.Users) {
+			if seats.Revoke(user) {
+				s.sendNotice(user, s.caller(), "revoked", s.chat.Now+defaultInviteMs)
+			}
+		}
+		return kernel.Reply{}
+	}
+	users, r := s.eligibleGuests(m.Users)
+	until := s.chat.Now + int64(cmp.Or(m.TtlMs, defaultInviteMs))
+	if r.OK() {
+		r = s.annotateFull(seats.Invite(users, m.Type, until, m.Hold))
+	}
+	if !r.OK() {
+		return r
+	}
+	for _, user := range users {
+		s.chat.RememberUser(user, s.chat.Member(user))
+		s.sendNotice(user, s.caller(), "invite", until)
+	}
+	return r
+}
+
+// eligibleGuests returns the users who are not members and have consented. It rejects the command if one is banned.
+func (s *step) eligibleGuests(users []string) ([]string, kernel.Reply) {
+	users = slices.DeleteFunc(chat.SortedSet(users), func(user string) bool {
+		return s.chat.Member(user).IsMember() || s.chat.LacksConsent(user)
+	})
+	for _, user := range users {
+		if s.chat.Member(user).BannedUntil > s.chat.Now {
+			return nil, rejectBanned(user)
+		}
+	}
+	return users, kernel.Reply{}
+}
+
+func rejectBanned(user string) kernel.Reply {
+	return kernel.Reject(core.Banned, "%s is banned from the lobby", user)
+}
+
+// Notice is an entry for a user's outbox. It replaces an unacknowledged one from the same room and sender.
+type Notice struct {
+	To, From string
+	Body     string // JSON
+	TTLMs    int64
+}
+
+// sendNotice notifies a user, who may be offline, of something that is valid until a given time.
+func (s *step) sendNotice(user, from, event string, until int64) {
+	body := fmt.Sprintf(`{"room":%q,"event":%q,"until":%d}`, s.room.ID(), event, until)
+	s.effects.Notices = append(s.effects.Notices, Notice{user, from, body, until - s.chat.Now})
+}
+
+// guestEvent is the data of the events lobby.invite and lobby.wait.
+type guestEvent struct {
+	Room   string `json:"room"`
+	From   string `json:"from,omitempty"`
+	Type   string `json:"type,omitempty"`
+	Until  int64  `json:"until,omitempty"`
+	Reason string `json:"reason,omitempty"`
+}
+
+// emitGuestEvents reports changes of invites and of the waitlist to the backend. Members must not see these, so they
+// are not entries.
+func (s *step) emitGuestEvents() {
+	seats := s.seats()
+	for _, change := range seats.News {
+		eventType, data := "lobby.wait", guestEvent{Room: s.room.ID(), Type: change.Type, Reason: change.Reason}
+		if change.Reason == "" {
+			data.Until = change.Until
+		}
+		if change.Invite {
+			eventType = "lobby.invite"
+		}
+		if change.Invite && s.chat.In.Command.GetLobbyInvite() != nil {
+			data.From = s.caller()
+		}
+		s.chat.Out.Events = append(s.chat.Out.Events, kernel.Event{Type: eventType, User: change.User, Data: data})
+	}
+	seats.News = nil
+}

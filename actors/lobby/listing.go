@@ -1,0 +1,178 @@
+package lobby
+
+import (
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/directory/query"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/clients/wire"
+)
+
+// projection is what other actors hold about a lobby so that it can be found. It depends only on the lobby's state, and
+// each step sends the difference that it has made. The zero value is the projection of any other room.
+type projection struct {
+	listing  *wire.ListedLobby // in the shard's index; nil if the lobby is not listed
+	code     string            // in the actor of that code
+	joinable []string          // in the presence of these members, sorted
+}
+
+// Listing is a change of a lobby's row in the lobby list.
+type Listing struct {
+	Row    *wire.ListedLobby // nil if the lobby is no longer listed
+	Seated []string          // users whose seats the row counts, possibly for the first time
+}
+
+// maxJoinable is the largest capacity at which presence shows a lobby as joinable, because every member is notified
+// whenever the last free seat is taken or freed.
+const maxJoinable = 100
+
+// IsListed reports whether the rows are those of a listed lobby.
+func IsListed(rows core.Rows) bool {
+	r := chat.Restore("", rows, 0)
+	return r.Exists() && r.Settings().Lobby.GetListed()
+}
+
+// lastProjection returns the projection as of the start of the step.
+func (s *step) lastProjection() projection {
+	if s.room.projection == nil {
+		s.room.projection = new(s.project())
+	}
+	return *s.room.projection
+}
+
+// project computes the projection of the current state.
+func (s *step) project() (p projection) {
+	settings := s.room.Settings()
+	listed, joinable := settings.Lobby.GetListed(), settings.Lobby.GetJoinable()
+	if p.code = s.requestedCode(); !s.room.Exists() || !listed && !joinable {
+		return p
+	}
+	row := s.seats().Listing()
+	row.Room, row.CreatedAt, row.Ask = s.room.ID(), uint64(s.room.Head().CreatedAt), settings.Join == "ask"
+	row.Locked = row.Locked || settings.GetClosed()
+	if listed {
+		p.listing, row.Public = row, s.publicDocument()
+	}
+	if joinable && row.Free > 0 && !row.Locked && !row.Running && row.Capacity <= maxJoinable {
+		p.joinable = s.seats().MemberIDs()
+	}
+	return p
+}
+
+// publicDocument returns the public part of the document. It avoids reading the row if the last listing is current.
+func (s *step) publicDocument() string {
+	written := slices.ContainsFunc(s.chat.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfDocument })
+	if last := s.room.projection; !written && last != nil && last.listing != nil {
+		return last.listing.Public
+	}
+	d := &wire.RoomDocument{}
+	s.chat.ReadRow(schema.DocumentRow(), d)
+	return d.Public
+}
+
+// publishProjection sends the difference between an earlier projection and the current one.
+func (s *step) publishProjection(before projection) {
+	if len(s.chat.Out.Writes) == 0 {
+		return
+	}
+	after := s.project()
+	if s.room.projection = &after; !proto.Equal(before.listing, after.listing) {
+		s.effects.Listing = &Listing{Row: after.listing, Seated: seatedUsers(s.chat.Effects.Entries)}
+	}
+	if before.code != after.code && before.code != "" {
+		s.sendToCode(before.code, false)
+	}
+	if before.code != after.code && after.code != "" {
+		s.sendToCode(after.code, true)
+	}
+	s.sendJoinable(before.joinable, after.joinable, false)
+	s.sendJoinable(after.joinable, before.joinable, true)
+}
+
+func seatedUsers(entries []*wire.RoomMessage) (users []string) {
+	for _, m := range entries {
+		for _, c := range m.Members {
+			if c.Seat != nil {
+				users = append(users, c.User)
+			}
+		}
+	}
+	return users
+}
+
+func (s *step) sendJoinable(users, except []string, joinable bool) {
+	for _, user := range users {
+		if _, unchanged := slices.BinarySearch(except, user); !unchanged {
+			s.chat.Out.Send("", user, &seating.Message{What: &seating.Message_Joinable{Joinable: joinable}})
+		}
+	}
+}
+
+// Discovered implements chat.Extension. A lobby can be found through the list, its code or a joinable member. Only an
+// edge node that has looked up a code or a friend sends one together with a room.
+func (s *step) Discovered() bool {
+	settings, join := s.room.Settings().Lobby, s.chat.In.Command.GetRoomJoin()
+	code, _ := wire.LobbyCode(join.GetCode())
+	return settings.GetListed() || code != "" && code == s.requestedCode() ||
+		settings.GetJoinable() && s.seats().Member(join.GetFriend())
+}
+
+// quickJoinMovesOn lists the rejections after which a quick-join tries another lobby.
+var quickJoinMovesOn = []core.Code{core.Full, core.Locked, core.Banned, core.WrongBuild, core.NotFound}
+
+// joinAfterLookup executes a join that an outdated code or listing may have led here. If a quick-join moves on, the
+// rejection is recorded, so that a late copy of the join cannot take a second seat in this lobby.
+func (s *step) joinAfterLookup(m *wire.RoomJoin) (r kernel.Reply) {
+	s.freeStaleCode(m.Code)
+	if m.Quick == nil || !s.room.Exists() {
+		return s.chat.Execute()
+	}
+	if seats := s.seats(); seats != nil && seats.Seated(s.caller()) || s.matchesSearch(m.Quick) {
+		r = s.chat.Execute()
+	} else {
+		r = kernel.Reject(core.Full, "the lobby no longer matches the search")
+	}
+	if slices.Contains(quickJoinMovesOn, r.Code) {
+		s.chat.KeepRejection()
+	}
+	return r
+}
+
+func (s *step) matchesSearch(m *wire.QuickJoin) bool {
+	q, err := query.ParseQuick(m)
+	row := s.lastProjection().listing
+	return err == nil && row != nil && !row.Ask && q.Matches(query.NewLobby(row))
+}
+
+// NewQuickCreate returns the input that creates the lobby of a quick-join. It has no owner until a user joins.
+func NewQuickCreate(room string, m *wire.QuickJoin, backend bool, defaults *wire.RoomSettings) *kernel.Input {
+	create := m.Making(room)
+	if settings := create.Settings.Lobby; settings.Owner == "" && defaults.GetLobby().GetOwner() == "" {
+		settings.Owner = "oldest" // otherwise no member would ever become the owner
+	}
+	return &kernel.Input{
+		Caller: kernel.Caller{Backend: backend}, Env: &Env{Env: chat.Env{Defaults: defaults}},
+		Command: &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: create}},
+	}
+}
+
+// Preview returns the listing of the lobby that an input would create, or the rejection. It stores nothing.
+func Preview(now time.Time, room string, create *kernel.Input) (*wire.ListedLobby, kernel.Reply) {
+	out := Restore(room, noRows{}, 0).Step(now, create, noRows{})
+	if !out.Reply.OK() {
+		return nil, out.Reply
+	}
+	return kernel.EffectsOf[Effects](&out).Listing.Row, kernel.Reply{}
+}
+
+type noRows struct{}
+
+func (noRows) Get(core.Row, proto.Message) bool                               { return false }
+func (noRows) Each(_, _ core.Row, _ func(core.Row, func(proto.Message)) bool) {}

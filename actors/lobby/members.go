@@ -1,0 +1,195 @@
+package lobby
+
+import (
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+	"muster/clients/wire"
+)
+
+// seatsPerStep keeps a step within one proposal.
+const seatsPerStep = 500
+
+// Expects implements chat.Extension.
+func (s *step) Expects(user string) bool { return s.seats() != nil && s.seats().Expects(user) }
+
+// Admit implements chat.Extension.
+func (s *step) Admit(users []string, request proto.Message) kernel.Reply {
+	switch join, _ := request.(*wire.RoomJoin); {
+	case join == nil:
+	case join.Party != "":
+		return s.seatParty(join)
+	case len(users) == 0: // a member joins again
+		return s.withSeatData(join.Data, func() kernel.Reply { return kernel.Reply{} })
+	default:
+		return s.seatCaller(join)
+	}
+	if r := s.chat.CheckAdmission(users); !r.OK() {
+		return r
+	}
+	wants := seating.Group(users, "")
+	if create, ok := request.(*wire.RoomCreate); ok {
+		return s.seatFounders(create, wants)
+	}
+	return s.takeSeats(wants)
+}
+
+// seatFounders checks a new lobby and gives seats to its first members. The caller, if any, is the first of them.
+func (s *step) seatFounders(m *wire.RoomCreate, wants []seating.Want) kernel.Reply {
+	in, defaults := s.chat.In, s.env.Defaults.GetLobby()
+	if in.User != "" {
+		wants[0].Type = m.Type
+	}
+	switch group := checkGroup(m.Settings.GetLobby(), defaults); {
+	case in.Backend:
+	case !group.OK():
+		return group
+	case s.room.Head().Ephemeral == defaults.GetConversation():
+		return kernel.Reject(core.Denied, "room.create.settings.lobby.conversation: only the backend can set it")
+	case defaults != nil && s.seats().Assigned(m.Type):
+		return seating.NotChosen(m.Type)
+	}
+	if r := s.chat.CheckClientID(); !in.ClientID.IsZero() && !r.OK() { // a late retry must not recreate an ended lobby
+		return r
+	}
+	s.count(Created)
+	return s.withSeatData(m.Data, func() kernel.Reply { return s.takeSeats(wants) })
+}
+
+// seatCaller gives the caller a seat, or a place on the waitlist.
+func (s *step) seatCaller(m *wire.RoomJoin) kernel.Reply {
+	seats, user, backend := s.seats(), s.caller(), s.chat.In.Backend
+	want, r := seats.Wish(user, m, backend)
+	if !r.OK() {
+		return r
+	}
+	if r = s.chat.CheckAdmission([]string{user}); !r.OK() {
+		return r
+	}
+	switch r = s.withSeatData(m.Data, func() kernel.Reply { return s.takeSeats([]seating.Want{want}) }); {
+	case r.Code != core.Full:
+	case !m.Wait:
+		s.effects.FullForAll = !backend && !seats.Expects(user) && s.room.Settings().Join != "friends"
+	default:
+		if r = s.annotateFull(seats.Wait(want)); r.OK() {
+			s.chat.RememberUser(user, s.chat.Member(user))
+		}
+	}
+	return r
+}
+
+// takeSeats gives seats to users who have passed chat.Step.CheckAdmission: to all of them, or to none.
+func (s *step) takeSeats(wants []seating.Want) kernel.Reply {
+	switch {
+	case len(wants) > seatsPerStep:
+		return kernel.Reject(core.Limit, "one command can add at most %d members to a lobby", seatsPerStep)
+	case s.room.Settings().Lobby.Group != "":
+		return s.requestGroupSeats(wants)
+	}
+	return s.annotateFull(s.seats().Take(wants))
+}
+
+// annotateFull counts a FULL rejection and adds the length of the waitlist to it. Other replies pass unchanged.
+func (s *step) annotateFull(r kernel.Reply) kernel.Reply {
+	if r.Code == core.Full {
+		r.Data = fmt.Sprintf(`{"waiting":%d}`, s.seats().Waiting())
+		s.count(RejectedFull)
+	}
+	return r
+}
+
+// withSeatData patches the caller's seat data and makes a change: both or neither.
+func (s *step) withSeatData(patch *wire.MemberData, change func() kernel.Reply) kernel.Reply {
+	data, r := s.seats().Patched(s.caller(), patch)
+	if !r.OK() {
+		return r
+	}
+	if r = change(); r.OK() {
+		s.seats().Keep(s.caller(), data)
+	}
+	return r
+}
+
+// Release implements chat.Extension.
+func (s *step) Release(user string, banned bool) {
+	switch {
+	case banned:
+		s.seats().Free(user, seating.Banned)
+	case user == s.caller():
+		s.seats().Free(user, seating.Left)
+	default:
+		s.seats().Free(user, seating.Kicked)
+	}
+}
+
+// CompleteEntry implements chat.Extension. It also stores the seats that have changed.
+func (s *step) CompleteEntry(changes []*wire.MemberChange) ([]*wire.MemberChange, *wire.Lobby) {
+	seats, room := s.seats(), &s.chat
+	for _, user := range seats.Call() {
+		s.sendNotice(user, "", "seat", room.Now+seating.Hold)
+	}
+	for _, user := range seats.Changed() {
+		switch isMember := room.Member(user).IsMember(); {
+		case !isMember && seats.Member(user):
+			changes = append(changes, room.SetRole([]string{user}, schema.Ordinary, 0)...)
+		case isMember && !seats.Member(user):
+			changes = append(changes, room.RemoveMember(user)...)
+		}
+	}
+	if len(changes) > 0 || s.mayHaveChanged() {
+		changes = s.setOwner(changes, seats.Settle(s.room.Head().Owner))
+		if awake, changed := seats.Wake(); changed {
+			s.effects.Awake = &awake
+		}
+	}
+	for _, user := range seats.Changed() {
+		if chat.IndexOfUser(changes, user) < 0 {
+			room.RememberUser(user, room.Member(user))
+			changes = append(changes, room.DescribeMember(user, room.Member(user)))
+		}
+	}
+	for _, c := range changes {
+		seats.Describe(c)
+	}
+	s.emitGuestEvents()
+	writes, status := seats.Flush()
+	if len(changes) > 0 || status != nil {
+		s.checkInvariants()
+	}
+	room.Out.Writes = append(room.Out.Writes, writes...)
+	return changes, status
+}
+
+// setOwner gives the owner's role to a member, or to nobody. The previous owner becomes an ordinary member.
+func (s *step) setOwner(changes []*wire.MemberChange, owner string) []*wire.MemberChange {
+	if previous := s.room.Head().Owner; owner != previous {
+		changes = s.chat.AmendRole(s.chat.AmendRole(changes, previous, schema.Ordinary), owner, schema.Owner)
+	}
+	return changes
+}
+
+// mayHaveChanged is false for most commands to a lobby: casts, queries and rejections leave its seats as they are.
+func (s *step) mayHaveChanged() bool {
+	return s.seatStep != nil && (s.chat.ChangesTimers() || s.seatStep.Dirty() || s.phaseChange)
+}
+
+// Flush implements chat.Extension.
+func (s *step) Flush() {
+	if s.room.Exists() && s.mayHaveChanged() {
+		s.chat.LogMembers(nil)
+	}
+}
+
+// CompleteState implements chat.Extension.
+func (s *step) CompleteState(state *wire.RoomState, seesSeats bool) {
+	seats := s.seats()
+	if state.Place = uint32(seats.Place(s.caller())); seesSeats {
+		state.Lobby, state.Self = seats.Snapshot(), seats.Self(s.caller())
+	}
+}

@@ -1,0 +1,105 @@
+package lobby
+
+import (
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// launchNoticeMs is how long the notice that a game has started waits for a disconnected member.
+const launchNoticeMs = 120_000
+
+func init() {
+	register((*wire.Command).GetLobbyServer, (*step).handleServer, ownerOnly)
+	register((*wire.Command).GetLobbyToken, (*step).handleToken)
+}
+
+// isCurrentServer reports whether a user ID is that of the game server of the current launch. Edge nodes let nobody
+// else use such an ID.
+func (r *Room) isCurrentServer(user string, rows core.Rows) bool {
+	launch, isServer := wire.LaunchOf(user)
+	return isServer && r.IsLobby() && r.loadSeats(rows).Hooked() && r.seats.Launch() == launch
+}
+
+// authorizeServer checks a command from a game server, which then acts as the backend. It returns false after setting a
+// rejection. Commands from other callers pass.
+func (s *step) authorizeServer() bool {
+	in := s.chat.In
+	switch _, isServer := wire.LaunchOf(in.User); {
+	case !isServer:
+	case !s.room.isCurrentServer(in.User, s.chat.Rows):
+		s.chat.Out.Reply = kernel.Reject(core.Ended, "the launch has ended")
+	case !allowedForServer(in.Command, s.room.Settings().Lobby.Owner == "server"):
+		s.chat.Out.Reply = kernel.Reject(core.Denied, "the game server may not do that")
+	default:
+		s.seats().Renew()
+		asBackend := *in
+		// A cast keeps its sender, so that players can answer.
+		if asBackend.Backend = true; in.Command.GetCast() == nil {
+			asBackend.User = ""
+		}
+		s.chat.In = &asBackend
+	}
+	return s.chat.Out.Reply.OK()
+}
+
+// allowedForServer reports whether a game server may send a command. A new command is not allowed until it is listed.
+func allowedForServer(c *wire.Command, ownsLobby bool) bool {
+	switch m := c.GetMethod().(type) {
+	case *wire.Command_LobbyServer, *wire.Command_LobbyReserve, *wire.Command_RoomGet, *wire.Command_RoomMembers,
+		*wire.Command_RoomRemove, *wire.Command_Send, *wire.Command_Cast, *wire.Command_History:
+		return true
+	case *wire.Command_RoomSet:
+		return ownsLobby || m.RoomSet.Settings == nil
+	case *wire.Command_LobbySeat, *wire.Command_RoomEnd:
+		return ownsLobby
+	}
+	return false
+}
+
+// handleServer applies an update from the game server. Without a launch webhook, the owner sends it.
+func (s *step) handleServer(m *wire.LobbyServer) kernel.Reply {
+	if s.seats().Hooked() && !s.chat.In.Backend {
+		return kernel.Reject(core.Denied, "only the game server or the backend can do that")
+	}
+	return s.finishLifecycleCommand(s.seats().Serve(m))
+}
+
+// handleToken returns the contents of a member's join token. The edge node signs it.
+func (s *step) handleToken(*wire.LobbyToken) kernel.Reply {
+	if !s.seats().Member(s.caller()) {
+		return kernel.Reject(core.NotMember, "only members can get a join token")
+	}
+	token, r := s.seats().Token(s.caller())
+	if r.OK() {
+		token.Room = s.room.ID()
+		r.Body = &wire.Reply{Body: &wire.Reply_LobbyToken{LobbyToken: token}}
+	}
+	return r
+}
+
+// advanceLaunch requests a game server if that is due, and acts on a game that has started or a launch that has ended.
+func (s *step) advanceLaunch() {
+	seats := s.seats()
+	if seats.Asks() {
+		in := s.chat.In
+		s.chat.In = &kernel.Input{Caller: kernel.Caller{Backend: true}}
+		s.effects.Launch, s.chat.In = s.chat.Snapshot(), in
+	}
+	change := seats.Turn()
+	if change.Over != "" {
+		s.chat.Effects.Revoked = append(s.chat.Effects.Revoked, wire.ServerUser(change.Over))
+	}
+	if change.Failed {
+		s.count(LaunchFailed)
+	}
+	if change.ServerGone {
+		s.count(ServerGone)
+	}
+	if change.Begun {
+		s.count(GameStarted)
+		for _, user := range seats.Away() {
+			s.sendNotice(user, "", "launch", s.chat.Now+launchNoticeMs)
+		}
+	}
+}

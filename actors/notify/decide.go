@@ -1,0 +1,87 @@
+package notify
+
+import (
+	"slices"
+
+	"muster/clients/wire"
+)
+
+// Reach is a notifier's Input.Env: what the user's shard knows about whether and where a push would reach them.
+type Reach struct {
+	Unknown     bool  // the shard is settling, so the user's presence is not known yet
+	ActiveUntil int64 // until when a device counts as active without further input, in Unix ms
+	DND         bool
+	Devices     []wire.PushDevice
+	Outbox      *Unread // the outbox entries that no device has acknowledged
+	Reading     bool    // a connected device receives the outbox
+	// Conversation returns the user's settings for a room, or nil if it is not in their conversation list.
+	Conversation func(room string) *wire.ConversationSettings
+}
+
+// ReadGrace is how long a user whose device has received a message has to read it before a push, in ms.
+const ReadGrace = 10_000
+
+// pushEvery is the minimum time between two pushes about one room, or about the outbox, in ms.
+const pushEvery = 30_000
+
+// The outcomes for a message, as operators see them.
+const (
+	pushed    = "pushed"
+	held      = "held"
+	dropped   = "dropped"
+	cancelled = "cancelled"
+)
+
+// verdict is an outcome with its reason.
+type verdict struct {
+	what, why string
+	until     int64 // for a held message: when to decide again, in Unix ms
+}
+
+// decide applies the push rule to an unread message. settings is nil for an outbox entry.
+func (r *Reach) decide(now int64, settings *wire.ConversationSettings, n *Note, t *Teaser) verdict {
+	switch {
+	case settings.GetMutedUntil() > uint64(now) && !t.Mention:
+		return verdict{what: dropped, why: "muted"}
+	case r.Unknown:
+		return verdict{held, "settling", now + 1000}
+	case r.DND && t.Class != "critical":
+		return verdict{what: dropped, why: "dnd"}
+	case now < r.ActiveUntil:
+		return verdict{held, "active", r.ActiveUntil}
+	case settings == nil && r.Reading && now < n.Since+ReadGrace: // rooms apply this delay before they report
+		return verdict{held, "connected", n.Since + ReadGrace}
+	case now < n.PushedAt+pushEvery:
+		return verdict{held, "recent", n.PushedAt + pushEvery}
+	}
+	return verdict{what: pushed, why: "away"}
+}
+
+// pending returns the message that needs a decision, or nil. An urgent message represents the ones after it.
+func (n *Note) pending() *Teaser {
+	for _, t := range []*Teaser{n.Unread.GetUrgent(), n.Unread.GetLast()} {
+		if t.GetOffset() > n.Decided {
+			return t
+		}
+	}
+	return nil
+}
+
+// clearPending marks all reported messages as decided. It drops their authors and previews, which are no longer needed.
+func (n *Note) clearPending() {
+	n.Decided, n.Since, n.Why = max(n.Decided, n.Unread.Last.GetOffset()), 0, ""
+	n.Unread.Last, n.Unread.Urgent = nil, nil
+}
+
+// obsoleteReason returns why a message must no longer be shown, or "" if it is still unread.
+func (u *Unread) obsoleteReason(offset uint64) string {
+	switch {
+	case slices.Contains(u.Deleted, offset):
+		return "deleted"
+	case offset <= u.Read:
+		return "read"
+	case offset > u.Last.GetOffset():
+		return "gone"
+	}
+	return ""
+}

@@ -1,0 +1,16 @@
+// Package notify decides on push notifications. It has two durable actors and does no I/O.
+//
+// Each user has a notifier in their own shard. Rooms report to it what the user has not read, and the shard shows it
+// how the user can be reached. For each room, and for the outbox, the notifier pushes, defers or drops the latest
+// message, and retracts a push once its message is read or deleted. Pushes leave as events.
+//
+// Each push token has an actor that ensures that the token belongs to one user.
+//
+// # Reading order
+//
+//	notify.proto  rows and messages
+//	decide.go     the rule for one message
+//	notifier.go   the notifier
+//	explain.go    its recent decisions, for operators
+//	token.go      the owner of a push token
+package notify

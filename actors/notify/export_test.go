@@ -1,0 +1,6 @@
+package notify
+
+const (
+	OfNote        = ofNote
+	PushesPerStep = pushesPerStep
+)

@@ -1,0 +1,236 @@
+package notify
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// NotifierKind is the name of Notifiers.
+const NotifierKind = "pushes"
+
+// Notifiers is the kind of the actor that decides on one user's pushes. Its ID is the user's. Its Input.Env is a
+// *Reach, or nil while the user is being erased.
+var Notifiers = &kernel.Kind{
+	Name: NotifierKind, Messages: []proto.Message{&Message{}},
+	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &notifier{user: user} },
+}
+
+// notifier stores each push event in the same write as the decision that caused it, so no message is pushed twice. It
+// rereads its head in every step, because an erasure deletes the rows while the actor is in memory.
+type notifier struct {
+	kernel.IdleTimer
+	user string
+	head Head
+}
+
+// Key prefixes of a notifier's rows, besides its head.
+const (
+	ofNote     = 'n' // by collapse key
+	ofDecision = 'D' // a ring buffer
+)
+
+// These bounds keep a step within one proposal.
+const (
+	pushesPerStep = 8
+	notesPerStep  = 200
+)
+
+// NoteRow returns the row of the Note for a collapse key: a room's ID or wire.OutboxKey.
+func NoteRow(about string) core.Row { return core.Row{Kind: ofNote, ID: about} }
+
+// Alarm returns when a notifier reconsiders its deferred messages, in Unix ms, or 0 if it has none.
+func Alarm(rows core.Rows) int64 {
+	head := &Head{}
+	rows.Get(kernel.HeadRow(), head)
+	return head.Alarm
+}
+
+// Deadline implements kernel.Actor. A notifier with a timer stays in memory, so that the timer is punctual.
+func (n *notifier) Deadline() (time.Time, bool) {
+	if n.head.Alarm != 0 {
+		return time.UnixMilli(n.head.Alarm), true
+	}
+	return n.IdleTimer.Deadline()
+}
+
+// Idle implements kernel.Actor.
+func (n *notifier) Idle(now time.Time) bool { return n.head.Alarm == 0 && n.IdleTimer.Idle(now) }
+
+// Step implements kernel.Actor.
+func (n *notifier) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
+	n.Touch(now, in)
+	reach, _ := in.Env.(*Reach)
+	if n.head.Reset(); reach == nil {
+		return out
+	}
+	rows.Get(kernel.HeadRow(), &n.head)
+	s := step{notifier: n, now: now.UnixMilli(), reach: reach, rows: rows, out: &out, counts: map[string]uint64{}}
+	switch m, _ := in.Message.(*Message); {
+	case in.Timer:
+		s.reconsiderAll()
+	case m.GetOutbox():
+		s.handleReport(wire.OutboxKey, reach.Outbox)
+	case m.GetUnread() != nil:
+		s.handleReport(in.From, m.GetUnread())
+	}
+	s.finish()
+	return out
+}
+
+// step is a notifier while it handles one input.
+type step struct {
+	*notifier
+	now   int64 // Unix ms
+	reach *Reach
+	rows  core.Rows
+	out   *kernel.Output
+
+	next   int64             // the next timer
+	counts map[string]uint64 // the unread counts of the notes that this step has updated
+	pushes []*wire.PushEvent
+}
+
+func (s *step) eachNote(visit func(about string, n *Note)) {
+	s.rows.Each(NoteRow(""), NoteRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
+		n := &Note{}
+		read(n)
+		visit(at.ID, n)
+		return true
+	})
+}
+
+// reconsiderAll decides again on all deferred messages.
+func (s *step) reconsiderAll() {
+	s.eachNote(func(about string, n *Note) {
+		switch {
+		case len(s.pushes) >= pushesPerStep || len(s.out.Writes) >= notesPerStep:
+			s.next = s.now + 1
+		case about == wire.OutboxKey:
+			s.updateNote(about, n, s.reach.Outbox)
+		default:
+			s.updateNote(about, n, nil)
+		}
+	})
+}
+
+// handleReport updates one note. The timer for the other notes stays.
+func (s *step) handleReport(about string, report *Unread) {
+	s.next = s.head.Alarm
+	if n := new(Note); s.rows.Get(NoteRow(about), n) || report.GetLast() != nil {
+		s.updateNote(about, n, report)
+	}
+}
+
+// updateNote applies a report, if there is one, decides on the pending message, and stores the note if it has changed.
+func (s *step) updateNote(about string, n *Note, report *Unread) {
+	before := proto.CloneOf(n)
+	if report != nil {
+		s.applyReport(about, n, proto.CloneOf(report))
+	}
+	var settings *wire.ConversationSettings
+	if about != wire.OutboxKey && n.pending() != nil {
+		if settings = s.reach.Conversation(about); settings == nil { // the room closed, or the user has left it since
+			s.applyReport(about, n, &Unread{Epoch: n.Unread.Epoch})
+		}
+	}
+	s.counts[about] = n.Unread.Count
+	if t := n.pending(); t == nil || s.applyRule(about, settings, n, t) != held {
+		n.clearPending()
+	}
+	if n.Unread.Count == 0 { // the note is still needed until the next push would be allowed
+		if s.now >= n.PushedAt+pushEvery {
+			s.out.Writes = append(s.out.Writes, core.Put{Row: NoteRow(about)})
+			return
+		}
+		s.next = core.Earlier(s.next, n.PushedAt+pushEvery)
+	}
+	if !proto.Equal(n, before) {
+		s.out.Writes = append(s.out.Writes, core.Put{Row: NoteRow(about), Value: n})
+	}
+}
+
+// applyReport replaces a note's unread state. It drops a deferred message and retracts a push if they are obsolete.
+func (s *step) applyReport(about string, n *Note, report *Unread) {
+	old, pending, obsolete := n.Unread, n.pending(), report.obsoleteReason
+	if n.Unread = report; old.GetEpoch() != report.Epoch {
+		n.Decided, obsolete = 0, func(uint64) string { return "gone" }
+	}
+	if why := obsolete(pending.GetOffset()); pending != nil && why != "" {
+		s.logDecision(about, pending.Offset, dropped, why)
+		n.Why = ""
+	}
+	if why := obsolete(n.Shown); n.Shown != 0 && why != "" {
+		s.logDecision(about, n.Shown, cancelled, why)
+		e := s.addPush(about, n, n.Shown)
+		e.Epoch, e.Reason, n.Shown = wire.EpochWord(old.Epoch), why, 0
+	}
+	report.Deleted = nil
+}
+
+// applyRule decides on a message, carries out the decision and returns the outcome.
+func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *Note, t *Teaser) string {
+	n.Since = cmp.Or(n.Since, s.now)
+	v := s.reach.decide(s.now, settings, n, t)
+	if v.why != n.Why {
+		s.logDecision(about, t.Offset, v.what, v.why)
+	}
+	n.Why, s.next = v.why, core.Earlier(s.next, v.until)
+	if v.what == pushed {
+		n.Shown, n.PushedAt = t.Offset, s.now
+		e := s.addPush(about, n, t.Offset)
+		e.From, e.Preview, e.Mention = t.From, t.Preview, t.Mention
+		e.Class, e.ClientID, e.ExpiresAt = cmp.Or(t.Class, "normal"), t.ClientId, t.Expires
+	}
+	return v.what
+}
+
+func (s *step) addPush(about string, n *Note, offset uint64) *wire.PushEvent {
+	e := &wire.PushEvent{
+		Devices: append([]wire.PushDevice{}, s.reach.Devices...), CollapseKey: about,
+		Epoch: wire.EpochWord(n.Unread.Epoch), Offset: offset, Unread: n.Unread.Count,
+	}
+	if about != wire.OutboxKey {
+		e.Room, e.Direct = about, strings.HasPrefix(about, wire.DirectKind+":")
+	}
+	s.pushes = append(s.pushes, e)
+	return e
+}
+
+// finish turns the pushes into events, and stores the head and the timer.
+func (s *step) finish() {
+	if len(s.pushes) > 0 {
+		total := s.totalUnread()
+		for _, e := range s.pushes {
+			event := kernel.Event{Type: wire.EventPushRequest, User: s.user, Data: e}
+			if e.UnreadTotal = total; e.Reason != "" {
+				event.Type = wire.EventPushCancel
+			}
+			s.out.Events = append(s.out.Events, event)
+		}
+	}
+	if s.next != s.head.Alarm {
+		s.out.Timer, s.head.Alarm = kernel.Timer{At: s.next, Cancel: s.head.Alarm}, s.next
+	} else if len(s.out.Writes) == 0 {
+		return
+	}
+	s.out.Writes = append(s.out.Writes, core.Put{Row: kernel.HeadRow(), Value: &s.head})
+}
+
+func (s *step) totalUnread() (total uint64) {
+	s.eachNote(func(about string, n *Note) {
+		if _, updated := s.counts[about]; !updated {
+			total += n.Unread.Count
+		}
+	})
+	for _, count := range s.counts {
+		total += count
+	}
+	return total
+}

@@ -1,0 +1,147 @@
+package notify_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"muster/actors/actorstest"
+	"muster/actors/kernel"
+	. "muster/actors/notify"
+	"muster/actors/presence"
+	"muster/cluster/injected"
+)
+
+// Users register one push token, and give it up, while what they and its actor tell each other is long on its way.
+
+type tokenUser struct {
+	*presence.User
+	name     string
+	up, down []int64 // on their way to the token's actor, and from it
+	last     int64   // its last registration, while it has not given the token up itself
+}
+
+type tokenSim struct {
+	now   time.Time
+	users []*tokenUser
+	rows  actorstest.Table
+	key   string
+	seq   uint64
+	bug   func(*kernel.Input, *kernel.Output)
+	said  string
+}
+
+func (s *tokenSim) step(u *tokenUser, in presence.Input) {
+	s.now = s.now.Add(time.Second)
+	for _, r := range u.Step(s.now, in).Records {
+		if held, ok := r.(presence.TokenHeld); ok {
+			s.key, u.up = held.Key, append(u.up, held.Since)
+		}
+	}
+}
+
+func (s *tokenSim) has(u *tokenUser) bool { return len(u.PushDevices(s.now.UnixMilli())) > 0 }
+
+// carry takes the next tell of a user to the token's actor, or the next one back.
+func (s *tokenSim) carry(u *tokenUser, up bool) {
+	if !up && len(u.down) > 0 {
+		s.seq++
+		taken := presence.TokenTaken{Since: u.down[0]}
+		u.down = u.down[1:]
+		s.step(u, presence.TransferIn{Seq: s.seq, From: s.key, What: taken})
+	}
+	if !up || len(u.up) == 0 {
+		return
+	}
+	since := u.up[0]
+	in := &kernel.Input{From: u.name, Message: &Message{What: &Message_Holds{Holds: since}}}
+	out := Tokens.Restore(s.key, s.rows, 1).Step(s.now, in, s.rows)
+	s.bug(in, &out)
+	s.rows.Put(out.Writes)
+	for _, t := range out.Messages {
+		to := s.users[t.To.User[0]-'0']
+		to.down = append(to.down, t.Body.(*Message).GetHolds())
+	}
+	if out.Redeliver {
+		return
+	}
+	u.up = u.up[1:]
+	for _, other := range s.users { // whose registration was answered before
+		if len(out.Messages) == 0 && other.last < since && len(other.up)+len(other.down) == 0 && s.has(other) {
+			s.said = fmt.Sprintf("%s is answered while %s has the token", u.name, other.name)
+		}
+	}
+	if h := new(Holder); since != 0 && len(out.Messages) == 0 &&
+		(!s.rows.Get(kernel.HeadRow(), h) || h.User != u.name) {
+		s.said = fmt.Sprintf("%s is answered while %v has the token", u.name, h)
+	}
+}
+
+func simulateToken(seed uint64, bug func(*kernel.Input, *kernel.Output)) string {
+	rnd, cfg := rand.New(rand.NewPCG(seed, 0)), presence.DefaultConfig()
+	s := &tokenSim{now: time.UnixMilli(1_800_000_000_000), rows: actorstest.Table{}, bug: bug}
+	for i := range 3 {
+		s.users = append(s.users, &tokenUser{User: presence.NewUser(&cfg, time.Time{}), name: fmt.Sprint(i)})
+	}
+	var newest *tokenUser
+	for range 60 {
+		u, device := s.users[rnd.IntN(3)], fmt.Sprint("d", rnd.IntN(2))
+		switch what := rnd.IntN(20); {
+		case what < 4:
+			s.step(u, presence.SetDevice{Device: device, Provider: "fcm", Token: "t", Push: true})
+			u.last, newest = s.now.UnixMilli(), u
+		case what < 5:
+			ends := []presence.Input{presence.Erase{}, presence.Revoke{Before: 1}, presence.DropToken{Token: "t"}}
+			s.step(u, ends[rnd.IntN(len(ends))])
+			u.last = 0
+		default:
+			s.carry(u, what%2 == 0)
+		}
+	}
+	for range 2000 {
+		s.carry(s.users[rnd.IntN(3)], rnd.IntN(2) == 0)
+	}
+	h := &Holder{}
+	s.rows.Get(kernel.HeadRow(), h)
+	for _, u := range s.users {
+		if len(u.up) > 0 || s.has(u) != (h.User == u.name) || u == newest && u.last != 0 && !s.has(u) {
+			s.said = fmt.Sprintf("in the end %s has the token: %v; it is %v", u.name, s.has(u), h)
+		}
+	}
+	return s.said
+}
+
+func TestSimOfTokens(t *testing.T) {
+	from, to, _ := injected.Seeds(t, 1000)
+	for seed := from; seed <= to; seed++ {
+		if said := simulateToken(seed, func(*kernel.Input, *kernel.Output) {}); said != "" {
+			t.Fatalf("%s\n%s", said, injected.Replay(t, "actors/notify", seed))
+		}
+	}
+}
+
+func tokenDefect(name string, bug func(*kernel.Input, *kernel.Output)) injected.Bug {
+	const checker = "a push token has one user"
+	return injected.Bug{Name: name, In: "token", By: checker, Within: 20, Sample: 50,
+		Try: func(_ *testing.T, seed uint64) (string, string) {
+			if said := simulateToken(seed, bug); said != "" {
+				return checker, said
+			}
+			return "", ""
+		}}
+}
+
+var tokenDefects = []injected.Bug{
+	tokenDefect("previous owner not notified", func(in *kernel.Input, out *kernel.Output) {
+		if out.Redeliver {
+			out.Messages, out.Redeliver = nil, false
+			out.Writes[0].Value = &Holder{User: in.From, Since: in.Message.(*Message).GetHolds()}
+		}
+	}),
+	tokenDefect("outdated registration is kept", func(_ *kernel.Input, out *kernel.Output) {
+		if !out.Redeliver && len(out.Messages) > 0 {
+			out.Messages[0].Body.(*Message).What = &Message_Holds{Holds: 1}
+		}
+	}),
+}

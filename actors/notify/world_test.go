@@ -1,0 +1,207 @@
+package notify_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"muster/actors/actorstest"
+	"muster/actors/chat"
+	"muster/actors/chat/receipts"
+	"muster/actors/conversations"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby"
+	. "muster/actors/notify"
+	"muster/clients/wire"
+)
+
+// town is rooms, lists and pushers as shards run them: tells arrive once and in order, deadlines are kept while an
+// actor is in memory, and alarms, up to two seconds late, also when it is not.
+type town struct {
+	now    int64 // Unix ms
+	off    bool  // push is
+	actors map[core.Actor]*resident
+	order  []*resident
+	mail   []letter
+	reach  map[string]*Reach
+	delay  func() int64 // of a tell
+	heard  func(user string, e *wire.PushEvent)
+	bug    pushBug
+
+	told, ids int // tells to pushers; client ids
+}
+
+type resident struct {
+	name   core.Actor
+	actor  kernel.Actor // nil: not in memory
+	rows   actorstest.Table
+	alarms map[int64]bool
+}
+
+type letter struct {
+	at   int64
+	from string
+	kernel.Message
+}
+
+// pushBug spoils what an actor of a kind is given, or returns.
+type pushBug struct {
+	kind string
+	in   func(*kernel.Input)
+	out  func(*kernel.Input, *kernel.Output)
+}
+
+func newTown(heard func(user string, e *wire.PushEvent)) *town {
+	return &town{
+		now: 1_800_000_000_000, actors: map[core.Actor]*resident{}, reach: map[string]*Reach{}, heard: heard,
+		delay: func() int64 { return 0 },
+	}
+}
+
+func (w *town) at(kind, id string) *resident {
+	name := core.Actor{Kind: kind, Key: core.Key{User: id}}
+	if w.actors[name] == nil {
+		w.actors[name] = &resident{name: name, rows: actorstest.Table{}, alarms: map[int64]bool{}}
+		w.order = append(w.order, w.actors[name])
+	}
+	return w.actors[name]
+}
+
+func (w *town) user(id string) *Reach {
+	if w.reach[id] == nil {
+		list := w.at(chat.ListKind, id).rows
+		w.reach[id] = &Reach{Outbox: &Unread{}, Conversation: func(room string) *wire.ConversationSettings {
+			return conversations.Find(list, room)
+		}}
+	}
+	return w.reach[id]
+}
+
+var kinds = map[string]*kernel.Kind{
+	chat.RoomKind: lobby.Rooms, chat.ListKind: conversations.Lists, NotifierKind: Notifiers,
+}
+
+func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
+	if r.actor == nil {
+		r.actor = kinds[r.name.Kind].Restore(r.name.User, r.rows, 1)
+	}
+	switch r.name.Kind {
+	case chat.RoomKind:
+		in.Env = &lobby.Env{Env: chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}}}
+	case NotifierKind:
+		in.Env = new(*w.user(r.name.User))
+	}
+	if w.bug.kind == r.name.Kind && w.bug.in != nil {
+		w.bug.in(in)
+	}
+	out := r.actor.Step(time.UnixMilli(w.now), in, r.rows)
+	if w.bug.kind == r.name.Kind && w.bug.out != nil {
+		w.bug.out(in, &out)
+	}
+	r.rows.Put(out.Writes)
+	if delete(r.alarms, out.Timer.Cancel); out.Timer.At != 0 {
+		r.alarms[out.Timer.At] = true
+	}
+	for _, t := range out.Messages {
+		if t.To.Kind == NotifierKind {
+			w.told++
+		}
+		w.mail = append(w.mail, letter{w.now + w.delay(), r.name.User, t})
+	}
+	for _, e := range out.Events {
+		w.heard(e.User, e.Data.(*wire.PushEvent))
+	}
+	return out
+}
+
+// failover leaves nothing but rows.
+func (w *town) failover() {
+	for _, r := range w.order {
+		r.actor = nil
+	}
+}
+
+const townTick = 100 // ms
+
+func (w *town) pass(d time.Duration) {
+	for end := w.now + d.Milliseconds(); w.now < end; {
+		w.now += townTick
+		for _, r := range w.order {
+			w.wake(r)
+		}
+		for len(w.mail) > 0 && w.mail[0].at <= w.now {
+			l := w.mail[0]
+			w.mail = w.mail[1:]
+			w.step(w.at(l.To.Kind, l.To.User), &kernel.Input{From: l.from, Message: l.Body})
+		}
+	}
+}
+
+func (w *town) wake(r *resident) {
+	now := time.UnixMilli(w.now)
+	if r.actor != nil {
+		if at, _ := r.actor.Deadline(); r.actor.Idle(now) {
+			r.actor = nil
+		} else if !now.Before(at) {
+			w.step(r, &kernel.Input{Timer: true})
+		}
+	}
+	if w.now%2000 != 0 {
+		return
+	}
+	for _, at := range slices.Sorted(maps.Keys(r.alarms)) {
+		if at <= w.now {
+			delete(r.alarms, at)
+			w.step(r, &kernel.Input{Timer: true})
+		}
+	}
+}
+
+func (w *town) ask(room, user string, c *wire.Command) kernel.Output {
+	in := &kernel.Input{Caller: actorstest.As(user), Command: c}
+	if c.GetSend() != nil {
+		w.ids++
+		in.ClientID = actorstest.ClientID(time.UnixMilli(w.now), fmt.Sprintf("%09d", w.ids))
+	}
+	return w.step(w.at(chat.RoomKind, room), in)
+}
+
+func (w *town) create(room string, members ...string) {
+	w.ask(room, "", &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}}})
+	w.pass(time.Second)
+}
+
+// say returns the offset; 0: it was refused.
+func (w *town) say(room, user string, m *wire.Send) uint64 {
+	m.Body = "1"
+	return w.ask(room, user, &wire.Command{Method: &wire.Command_Send{Send: m}}).Reply.Body.GetSend().GetOffset()
+}
+
+func (w *town) read(room, user string, offset uint64) {
+	w.ask(room, user, &wire.Command{Method: &wire.Command_Read{Read: &wire.Read{Offset: offset}}})
+}
+
+func (w *town) got(room, user string, offset uint64) {
+	ack := &wire.Ack{Rooms: []*wire.RoomAck{{Offset: offset}}}
+	w.ask(room, user, &wire.Command{Method: &wire.Command_Ack{Ack: ack}})
+}
+
+func (w *town) delete(room string, offset uint64) {
+	w.ask(room, "", &wire.Command{Method: &wire.Command_Delete{Delete: &wire.Delete{Offset: offset}}})
+}
+
+func (w *town) mute(room, user string, until int64) bool {
+	set := &wire.ConversationSet{Room: room, MutedUntil: new(uint64(until))}
+	in := &kernel.Input{
+		Caller: actorstest.As(user), Command: &wire.Command{Method: &wire.Command_Conversation{Conversation: set}},
+	}
+	return w.step(w.at(chat.ListKind, user), in).Reply.Code == core.OK
+}
+
+// outbox tells a user's pusher that this is what waits there now.
+func (w *town) outbox(user string, u *Unread) {
+	w.user(user).Outbox = u
+	w.step(w.at(NotifierKind, user), &kernel.Input{Message: &Message{What: &Message_Outbox{Outbox: true}}})
+}
