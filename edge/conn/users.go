@@ -98,7 +98,8 @@ func (srv *Server) PinUser(key UserKey) *User {
 // Release after [Handler.Ended]. JoinUser returns false, and changes nothing, if the socket has closed meanwhile.
 func (s *Socket) JoinUser(key UserKey, to Phase) bool {
 	s.Retain()
-	s.User = s.server.Users.update(key, func(u *User) { u.sockets = append(u.sockets, s) })
+	// s.User is set under the user's lock, because hubs read it of every socket in the list.
+	s.server.Users.update(key, func(u *User) { s.User, u.sockets = u, append(u.sockets, s) })
 	_, ok := s.Advance(to)
 	if !ok {
 		s.LeaveUser()
