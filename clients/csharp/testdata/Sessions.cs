@@ -200,6 +200,21 @@ static class Sessions {
 		Want.Between(sim.Asked("claim")["ttl_ms"].AsLong, 39000, 40000);
 	}
 
+	// The loop covers every text field of the schema, so a new status field is tested without an edit here.
+	public static void AStatusComesBackWithAllItsFields() {
+		var sim = new Sim().Connected();
+		var status = new Status { TtlMs = 60000 };
+		var texts = typeof(Status).GetFields().Where(f => f.FieldType == typeof(string) && f.Name != "State").ToList();
+		foreach (var field in texts) field.SetValue(status, field.Name);
+		sim.Client.CallAsync(status);
+		sim.Answer("status");
+		sim.Lose();
+		sim.Welcome(",'self':{}");
+		var claim = Claim.FromJson(sim.Asked("claim"));
+		Want.Equal($"{claim.Id} {claim.Source} {claim.State}", "manual manual online");
+		foreach (var field in texts) Want.Equal(typeof(Claim).GetField(field.Name).GetValue(claim), field.Name);
+	}
+
 	public static void InputIsToldSeldom() {
 		var sim = new Sim().Connected();
 		for (var i = 0; i < 70; i++) {
