@@ -31,8 +31,8 @@ func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (*li
 	return x.last, x.err
 }
 
-// tell runs a command as a user or, if user is empty, as the backend itself, and returns its reply.
-func (a *API) tell(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
+// sendCommand runs a command as a user or, if user is empty, as the backend itself, and returns its reply.
+func (a *API) sendCommand(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
 	x := a.run(ctx, request.Caller{User: user}, c)
 	return x.reply, x.err
 }

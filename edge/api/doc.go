@@ -1,25 +1,26 @@
-// Package api is the HTTP API for an application's backend, on a listener of its
-// own: it asks and acts for users, and serves health and metrics.
+// Package api is the HTTP API for your backend. It has its own listener, which also serves health checks and metrics.
 //
-// It holds no state. Each call becomes messages to the shards it concerns, sent
-// through a Caller; a batch goes to its shards in parallel and answers 200 with a
-// result per item. What a shard cannot say is "unknown", never offline.
+// The API holds no state. Each request becomes messages to the shards that it concerns, sent through a Caller. A batch
+// goes to its shards in parallel, and returns 200 with one result per item. If a shard cannot report on a user, the
+// user is "unknown", never offline.
 //
-// The OpenAPI document is generated from the handlers, so it cannot lie; a golden
-// file in cmd/muster, with the calls that node adds (see Operator), shows each
-// change of it in review. Every error, those of the router, of the decoder and of a
-// panic too, has the one body of docs/reference/errors.md.
+// The operations for protocol commands are declared in muster.proto and generated into routes.go. A command has a
+// hand-written handler only if its operation has its own logic or parameters.
 //
-// To read it:
+// The OpenAPI document is generated from the handlers. A golden file in cmd/muster, which includes the operations that
+// package node adds (see Operator), shows each change to it in review. Every error has the body that
+// docs/reference/errors.md describes, including errors of the router and the decoder, and panics.
 //
-//	api.go, serve.go, http.go, keys.go, errors.go  every call: its key, its form, its errors
-//	command.go, users.go, item.go                  a command of the socket by HTTP; ids; one of a batch
-//	presence.go, lists.go, rooms.go                who is there
-//	routes.go, params.go, message.go               generated operations for commands; their parameters and bodies
-//	lasting.go, members.go, conversations.go       operations on persistent rooms that have logic of their own
-//	finding.go, life.go, seats.go, servers.go      the same for lobbies; what a game server may call
-//	acts.go, owned.go, relations.go, contacts.go   what is done for a user
+// Source files, in reading order:
+//
+//	api.go, serve.go, http.go, keys.go, errors.go  every request: its key, its encoding, its errors
+//	routes.go, params.go, message.go, command.go   commands: their operations, parameters and bodies; running one
+//	users.go, item.go                              user IDs; the items of a batch
+//	presence.go, lists.go, rooms.go                reading presence and occupants
+//	chat.go, members.go                            persistent rooms and their members
+//	lobbies.go, servers.go                         lobbies; what a game server may call
+//	acts.go, owned.go, relations.go, contacts.go   changes to a user
 //	publish.go, outbox.go                          the outbox
-//	events.go, stream.go, cursor.go                what happened
-//	operator.go, actions.go, health.go             for those who run it
+//	events.go, stream.go, cursor.go                the event feed
+//	operator.go, actions.go, health.go             operations for operators
 package api

@@ -32,7 +32,7 @@ type (
 )
 
 // ofUsers is a command about some users in the room in the path. They are kept apart until each is checked.
-type ofUsers[T any, M spoken[T]] struct {
+type ofUsers[T any, M wireMessage[T]] struct {
 	inRoom[T, M]
 	users []Item[string]
 }
@@ -115,7 +115,7 @@ func (a *API) removeMembers(ctx context.Context, in *removeRequest) (out changed
 	if m.Users, out.results, err = a.sift(in.Body.users); err != nil {
 		return out, err
 	}
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
+	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
 	out.room = r.GetRoomRemove()
 	return out, err
 }
@@ -124,7 +124,24 @@ func (a *API) muteMembers(ctx context.Context, in *muteRequest) (out results, er
 	m := in.Body.of
 	m.Room = in.Room
 	if m.Users, out, err = a.sift(in.Body.users); err == nil {
-		_, err = a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
+		_, err = a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
 	}
+	return out, err
+}
+
+type membersRequest struct {
+	RoomPath
+	After  string `query:"after" maxLength:"128" doc:"Pagination cursor: the last user ID of the previous page."`
+	Limit  uint32 `query:"limit" maximum:"1000" default:"100" doc:"The maximum number of members to return."`
+	Banned bool   `query:"banned" doc:"If true, list banned users instead."`
+	Asking bool   `query:"asking" doc:"If true, list the users who have asked to join instead."`
+}
+
+func (a *API) listMembers(
+	ctx context.Context, in *membersRequest,
+) (out reply[wire.RoomMembersReply, *wire.RoomMembersReply], err error) {
+	m := &wire.RoomMembers{Room: in.Room, After: in.After, Limit: in.Limit, Banned: in.Banned, Asking: in.Asking}
+	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}})
+	out.of = r.GetRoomMembers()
 	return out, err
 }

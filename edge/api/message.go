@@ -15,15 +15,15 @@ import (
 	"muster/clients/wire"
 )
 
-// spoken is a message of the protocol.
-type spoken[T any] interface {
+// wireMessage is a pointer to the protocol message T.
+type wireMessage[T any] interface {
 	*T
 	wire.Message
 	proto.Message
 }
 
-// reply is a message of the protocol as the body of an answer: what clients get on their sockets.
-type reply[T any, M spoken[T]] struct{ of M }
+// reply is a protocol message as a response body. It has the same JSON as on a socket.
+type reply[T any, M wireMessage[T]] struct{ of M }
 
 // MarshalJSON implements json.Marshaler.
 func (r reply[T, M]) MarshalJSON() ([]byte, error) { return r.of.AppendJSON(nil), nil }
@@ -31,8 +31,8 @@ func (r reply[T, M]) MarshalJSON() ([]byte, error) { return r.of.AppendJSON(nil)
 // Schema implements huma.SchemaProvider.
 func (reply[T, M]) Schema(r huma.Registry) *huma.Schema { return component(r, nameOf(M(new(T)))) }
 
-// command is a message of the protocol as the body of a request: what clients send.
-type command[T any, M spoken[T]] struct{ of M }
+// command is a protocol message as a request body.
+type command[T any, M wireMessage[T]] struct{ of M }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (c *command[T, M]) UnmarshalJSON(b []byte) error {
@@ -40,7 +40,7 @@ func (c *command[T, M]) UnmarshalJSON(b []byte) error {
 	var lower jx.Encoder
 	if err := schemaNamed(c.of).lowerNames(&lower, jx.DecodeBytes(b)); err == nil {
 		b = lower.Bytes()
-	} // else Decode says better what is wrong
+	} // otherwise Decode reports the error more precisely
 	return wire.Decode(b, c.of)
 }
 
@@ -52,8 +52,8 @@ func (c *command[T, M]) message() M {
 	return c.of
 }
 
-// lowerNames copies a value with the names of its fields in lower case, but for those in the application's own JSON.
-// The schema takes them in any case, as it does in all calls, and the protocol would pass over them.
+// lowerNames copies a value with its field names in lower case, except inside custom JSON. Schema validation accepts
+// names in any case, as for all operations, but the protocol's decoder would silently skip them.
 func (m *messageSchema) lowerNames(to *jx.Encoder, from *jx.Decoder) error {
 	if m != nil && m.Message != "" {
 		m = messageSchemas()[m.Message]
@@ -75,8 +75,8 @@ func (m *messageSchema) lowerNames(to *jx.Encoder, from *jx.Decoder) error {
 // Schema implements huma.SchemaProvider.
 func (command[T, M]) Schema(huma.Registry) *huma.Schema { return schemaNamed(M(new(T))).schema(nil) }
 
-// inRoom is a command for the room in the path.
-type inRoom[T any, M spoken[T]] struct{ command[T, M] }
+// inRoom is the body of a hand-written operation whose path names the room.
+type inRoom[T any, M wireMessage[T]] struct{ command[T, M] }
 
 // Schema implements huma.SchemaProvider.
 func (inRoom[T, M]) Schema(huma.Registry) *huma.Schema {
@@ -90,7 +90,7 @@ func commandBody(m proto.Message, omitted ...string) *huma.RequestBody {
 	}
 }
 
-// schemaWithout is the schema of a command without what the path says. Its client_id may be left out.
+// schemaWithout returns the schema of a command without the given fields. Its client_id is optional.
 func schemaWithout(m proto.Message, path ...string) *huma.Schema {
 	s := schemaNamed(m).schema(nil)
 	for _, name := range path {
@@ -102,7 +102,7 @@ func schemaWithout(m proto.Message, path ...string) *huma.Schema {
 	return s
 }
 
-// messageSchema is a line of messages.json. One that refers to a message has its name.
+// messageSchema is an entry of messages.json. A field of a message type has only the name, in Message.
 type messageSchema struct {
 	Type, Message, Description string
 	Enum                       []any
@@ -126,7 +126,7 @@ func nameOf(m proto.Message) string { return string(m.ProtoReflect().Descriptor(
 
 func schemaNamed(m proto.Message) *messageSchema { return messageSchemas()[nameOf(m)] }
 
-// component refers to a message of answers. It is described once, so that generated clients have one type for it.
+// component returns a reference to a response message. It is defined once, so generated clients have one type for it.
 func component(r huma.Registry, message string) *huma.Schema {
 	name := "muster.v1." + message
 	if r.Map()[name] == nil {
@@ -135,8 +135,8 @@ func component(r huma.Registry, message string) *huma.Schema {
 	return &huma.Schema{Ref: "#/components/schemas/" + name}
 }
 
-// schema is that of an answer if there is a registry, and else of a request. More may come with later versions of an
-// answer, and nothing else goes into a request.
+// schema returns the schema of a response if there is a registry, and otherwise that of a request. A response allows
+// additional properties, which later versions may add. A request does not.
 func (m *messageSchema) schema(answers huma.Registry) (s *huma.Schema) {
 	switch {
 	case m.Message == "":
@@ -145,10 +145,10 @@ func (m *messageSchema) schema(answers huma.Registry) (s *huma.Schema) {
 		s = component(answers, m.Message)
 	default:
 		s = messageSchemas()[m.Message].schema(nil)
-		s.Title = m.Message // which generated clients call its type
+		s.Title = m.Message // generated clients name the type after it
 	}
 	if m.ZeroCounts {
-		s.Extensions = map[string]any{"x-zero-counts": true} // they must send 0 and false, if these are given
+		s.Extensions = map[string]any{"x-zero-counts": true} // generated clients must send an explicit 0 or false
 	}
 	s.Description = cmp.Or(m.Description, s.Description)
 	if m.Items != nil {

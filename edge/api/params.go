@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
 )
 
 // The types in this file are the parameters that several operations share. An operation's input embeds them.
@@ -58,4 +59,12 @@ type ClientIDField struct {
 // ClientIDQuery is the idempotency key of an operation without a body.
 type ClientIDQuery struct {
 	ClientID string `query:"client_id" doc:"An optional idempotency key: a UUIDv7 or ULID."`
+}
+
+// newID returns the given client_id, or a new one if the backend sent none.
+func newID(given string) string {
+	if given != "" {
+		return given
+	}
+	return uuid.Must(uuid.NewV7()).String()
 }

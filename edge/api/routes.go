@@ -95,7 +95,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.ClientId = newID(m.ClientId)
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomCreate()}, err
 	})
 
@@ -108,7 +108,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := new(wire.RoomGet)
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomGet{RoomGet: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomGet{RoomGet: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomGet()}, err
 	})
 
@@ -124,7 +124,7 @@ func (a *API) addCommandRoutes() {
 		m := in.Body.message()
 		m.Room = in.Room
 		m.ClientId = newID(m.ClientId)
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Send{Send: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Send{Send: m}})
 		return reply[wire.SendReply, *wire.SendReply]{r.GetSend()}, err
 	})
 
@@ -145,7 +145,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomJoin()}, err
 	})
 
@@ -160,7 +160,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.ClientId = newID(m.ClientId)
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomJoin()}, err
 	})
 
@@ -175,7 +175,7 @@ func (a *API) addCommandRoutes() {
 		m := new(wire.RoomQuit)
 		m.Room = in.Room
 		m.ClientId = in.ClientId
-		_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: m}})
+		_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: m}})
 		return empty{}, err
 	})
 
@@ -208,7 +208,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.Conversation, *wire.Conversation], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Read{Read: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Read{Read: m}})
 		return reply[wire.Conversation, *wire.Conversation]{r.GetRead()}, err
 	})
 
@@ -230,7 +230,7 @@ func (a *API) addCommandRoutes() {
 	}) (empty, error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		_, err := a.tell(ctx, in.ID, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
+		_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
 		return empty{}, err
 	})
 
@@ -260,7 +260,7 @@ func (a *API) addCommandRoutes() {
 		m.Room = in.Room
 		m.Offset = in.Offset
 		m.ClientId = newID(m.ClientId)
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Edit{Edit: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Edit{Edit: m}})
 		return reply[wire.SendReply, *wire.SendReply]{r.GetEdit()}, err
 	})
 
@@ -277,7 +277,7 @@ func (a *API) addCommandRoutes() {
 		m.Room = in.Room
 		m.Offset = in.Offset
 		m.ClientId = in.ClientId
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Delete{Delete: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Delete{Delete: m}})
 		return reply[wire.SendReply, *wire.SendReply]{r.GetDelete()}, err
 	})
 
@@ -292,7 +292,7 @@ func (a *API) addCommandRoutes() {
 	}) (empty, error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Cast{Cast: m}})
+		_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Cast{Cast: m}})
 		return empty{}, err
 	})
 
@@ -309,7 +309,7 @@ func (a *API) addCommandRoutes() {
 		m := in.Body.message()
 		m.Room = in.Room
 		m.Offset = in.Offset
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_React{React: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_React{React: m}})
 		return reply[wire.Reacted, *wire.Reacted]{r.GetReact()}, err
 	})
 
@@ -324,7 +324,7 @@ func (a *API) addCommandRoutes() {
 		m := new(wire.Receipts)
 		m.Room = in.Room
 		m.Offset = in.Offset
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Receipts{Receipts: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Receipts{Receipts: m}})
 		return reply[wire.ReceiptsReply, *wire.ReceiptsReply]{r.GetReceipts()}, err
 	})
 
@@ -341,7 +341,7 @@ func (a *API) addCommandRoutes() {
 		m := in.Body.message()
 		m.Room = in.Room
 		m.Offset = in.Offset
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_Append{Append: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Append{Append: m}})
 		return reply[wire.AppendReply, *wire.AppendReply]{r.GetAppend()}, err
 	})
 
@@ -355,7 +355,7 @@ func (a *API) addCommandRoutes() {
 		Body command[wire.Scheduled, *wire.Scheduled]
 	}) (reply[wire.ScheduledReply, *wire.ScheduledReply], error) {
 		m := in.Body.message()
-		r, err := a.tell(ctx, in.ID, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}})
+		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}})
 		return reply[wire.ScheduledReply, *wire.ScheduledReply]{r.GetScheduled()}, err
 	})
 
@@ -382,7 +382,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyReady{LobbyReady: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyReady{LobbyReady: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetLobbyReady()}, err
 	})
 
@@ -397,7 +397,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyStart{LobbyStart: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyStart{LobbyStart: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetLobbyStart()}, err
 	})
 
@@ -412,7 +412,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyOwner{LobbyOwner: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyOwner{LobbyOwner: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetLobbyOwner()}, err
 	})
 
@@ -427,7 +427,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetLobbyServer()}, err
 	})
 
@@ -448,7 +448,7 @@ func (a *API) addCommandRoutes() {
 	}) (empty, error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_LobbySeat{LobbySeat: m}})
+		_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbySeat{LobbySeat: m}})
 		return empty{}, err
 	})
 
@@ -463,7 +463,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.RoomState, *wire.RoomState], error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyReserve{LobbyReserve: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyReserve{LobbyReserve: m}})
 		return reply[wire.RoomState, *wire.RoomState]{r.GetLobbyReserve()}, err
 	})
 
@@ -478,7 +478,7 @@ func (a *API) addCommandRoutes() {
 	}) (empty, error) {
 		m := in.Body.message()
 		m.Room = in.Room
-		_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyInvite{LobbyInvite: m}})
+		_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyInvite{LobbyInvite: m}})
 		return empty{}, err
 	})
 
@@ -489,7 +489,7 @@ func (a *API) addCommandRoutes() {
 	}, func(ctx context.Context, in *struct {
 	}) (reply[wire.WebpushKeyReply, *wire.WebpushKeyReply], error) {
 		m := new(wire.WebpushKey)
-		r, err := a.tell(ctx, "", &wire.Command{Method: &wire.Command_WebpushKey{WebpushKey: m}})
+		r, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_WebpushKey{WebpushKey: m}})
 		return reply[wire.WebpushKeyReply, *wire.WebpushKeyReply]{r.GetWebpushKey()}, err
 	})
 
@@ -507,7 +507,7 @@ func (a *API) addCommandRoutes() {
 		UserPath
 	}) (reply[wire.LobbyMineReply, *wire.LobbyMineReply], error) {
 		m := new(wire.LobbyMine)
-		r, err := a.tell(ctx, in.ID, &wire.Command{Method: &wire.Command_LobbyMine{LobbyMine: m}})
+		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_LobbyMine{LobbyMine: m}})
 		return reply[wire.LobbyMineReply, *wire.LobbyMineReply]{r.GetLobbyMine()}, err
 	})
 
@@ -523,7 +523,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.Ticket, *wire.Ticket], error) {
 		m := in.Body.message()
 		m.Pool = in.Pool
-		r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_QueueJoin{QueueJoin: m}})
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_QueueJoin{QueueJoin: m}})
 		return reply[wire.Ticket, *wire.Ticket]{r.GetQueueJoin()}, err
 	})
 
@@ -539,7 +539,7 @@ func (a *API) addCommandRoutes() {
 		m := new(wire.QueueLeave)
 		m.Pool = in.Pool
 		m.ClientId = in.ClientId
-		_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: m}})
+		_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: m}})
 		return empty{}, err
 	})
 
@@ -554,7 +554,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.QueueClaimReply, *wire.QueueClaimReply], error) {
 		m := in.Body.message()
 		m.Pool = in.Pool
-		r, err := a.tell(ctx, "", &wire.Command{Method: &wire.Command_QueueClaim{QueueClaim: m}})
+		r, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_QueueClaim{QueueClaim: m}})
 		return reply[wire.QueueClaimReply, *wire.QueueClaimReply]{r.GetQueueClaim()}, err
 	})
 
@@ -569,7 +569,7 @@ func (a *API) addCommandRoutes() {
 	}) (reply[wire.QueueCommitReply, *wire.QueueCommitReply], error) {
 		m := in.Body.message()
 		m.Pool = in.Pool
-		r, err := a.tell(ctx, "", &wire.Command{Method: &wire.Command_QueueCommit{QueueCommit: m}})
+		r, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_QueueCommit{QueueCommit: m}})
 		return reply[wire.QueueCommitReply, *wire.QueueCommitReply]{r.GetQueueCommit()}, err
 	})
 
@@ -584,7 +584,7 @@ func (a *API) addCommandRoutes() {
 	}) (empty, error) {
 		m := in.Body.message()
 		m.Pool = in.Pool
-		_, err := a.tell(ctx, "", &wire.Command{Method: &wire.Command_QueueRelease{QueueRelease: m}})
+		_, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_QueueRelease{QueueRelease: m}})
 		return empty{}, err
 	})
 

@@ -77,7 +77,7 @@ func writeRoute(g *protogen.GeneratedFile, c command, r route) error {
 	g.P("handle(a, huma.Operation{\n", operation, "}, func(ctx context.Context, in *struct {\n", h.input,
 		"}) (", output, ", error) {")
 	g.P(build, "\n", h.assign, when(r.NewClientID, "m.ClientId = newID(m.ClientId)\n"),
-		fmt.Sprintf(result, "a.tell(ctx, "+h.user+", "+c.wrapped()+")"), "\n})\n")
+		fmt.Sprintf(result, "a.sendCommand(ctx, "+h.user+", "+c.wrapped()+")"), "\n})\n")
 	return nil
 }
 

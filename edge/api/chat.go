@@ -1,13 +1,18 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
+	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
-	"github.com/google/uuid"
 
+	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/actions"
+	"muster/edge/request"
 )
 
 // This file has the operations on persistent rooms that do more than send their command. routes.go has the others.
@@ -27,22 +32,6 @@ func (r *historyRequest) Resolve(ctx huma.Context) []error {
 	return r.AsUser.Resolve(ctx)
 }
 
-type membersRequest struct {
-	RoomPath
-	After  string `query:"after" maxLength:"128" doc:"Pagination cursor: the last user ID of the previous page."`
-	Limit  uint32 `query:"limit" maximum:"1000" default:"100" doc:"The maximum number of members to return."`
-	Banned bool   `query:"banned" doc:"If true, list banned users instead."`
-	Asking bool   `query:"asking" doc:"If true, list the users who have asked to join instead."`
-}
-
-// newID returns the given client_id, or a new one if the backend sent none.
-func newID(given string) string {
-	if given != "" {
-		return given
-	}
-	return uuid.Must(uuid.NewV7()).String()
-}
-
 func (a *API) history(
 	ctx context.Context, in *historyRequest,
 ) (out reply[wire.HistoryReply, *wire.HistoryReply], err error) {
@@ -50,17 +39,8 @@ func (a *API) history(
 	if in.After > 0 || in.Oldest {
 		m.After = &in.After
 	}
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_History{History: m}})
+	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_History{History: m}})
 	out.of = r.GetHistory()
-	return out, err
-}
-
-func (a *API) listMembers(
-	ctx context.Context, in *membersRequest,
-) (out reply[wire.RoomMembersReply, *wire.RoomMembersReply], err error) {
-	m := &wire.RoomMembers{Room: in.Room, After: in.After, Limit: in.Limit, Banned: in.Banned, Asking: in.Asking}
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMembers{RoomMembers: m}})
-	out.of = r.GetRoomMembers()
 	return out, err
 }
 
@@ -71,7 +51,7 @@ type endRoomRequest struct {
 
 func (a *API) endRoom(ctx context.Context, in *endRoomRequest) (empty, error) {
 	m := &wire.RoomEnd{Room: in.Room, ClientId: in.ClientID}
-	_, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: m}})
+	_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: m}})
 	return empty{}, a.Recorded(ctx, in.action("end-room"), err)
 }
 
@@ -92,7 +72,7 @@ type setRequest struct {
 func (a *API) setRoom(ctx context.Context, in *setRequest) (out reply[wire.RoomState, *wire.RoomState], err error) {
 	m := in.Body.of
 	m.Room = in.Room
-	r, err := a.tell(ctx, in.User, &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}})
+	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}})
 	if m.Settings.GetClosed() {
 		err = a.Recorded(ctx, in.action("close-room"), err)
 	}
@@ -104,7 +84,45 @@ func (a *API) setRoom(ctx context.Context, in *setRequest) (out reply[wire.RoomS
 func (a *API) listScheduled(
 	ctx context.Context, in *UserPath,
 ) (out reply[wire.ScheduledReply, *wire.ScheduledReply], err error) {
-	r, err := a.tell(ctx, in.ID, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: &wire.Scheduled{}}})
+	r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: &wire.Scheduled{}}})
 	out.of = r.GetScheduled()
+	return out, err
+}
+
+type conversationsRequest struct {
+	UserPath
+	Before uint64 `query:"before" doc:"Return only conversations whose last activity was before this time, in Unix milliseconds. For the next page, pass the at value of the last conversation that you have."`
+	Limit  uint32 `query:"limit" maximum:"100" default:"100" doc:"The number of conversations in a page."`
+}
+
+// conversations reads the user's conversation list, and then the state of each room from the room's shard.
+func (a *API) conversations(
+	ctx context.Context, in *conversationsRequest,
+) (out reply[wire.ConversationsReply, *wire.ConversationsReply], err error) {
+	app := appOf(ctx)
+	down, err := a.call(ctx, request.ListOf(app, in.ID))
+	if err == nil {
+		err = refusalOf(down)
+	}
+	if err != nil {
+		return out, err
+	}
+	all, rooms := map[string]*wire.Conversation{}, map[uint32][]string{}
+	for _, c := range request.Listed(down) {
+		n := link.ShardOf(app, link.KindRoom, c.Room)
+		all[c.Room], rooms[n] = c, append(rooms[n], c.Room)
+	}
+	var mu sync.Mutex
+	eachShard(slices.Collect(maps.Keys(rooms)), func(n uint32) {
+		down, failed := a.call(ctx, &link.Up{
+			Shard: n, Body: &link.Up_Follow{Follow: &link.Follow{App: app, User: in.ID, Rooms: rooms[n], Once: true}},
+		})
+		mu.Lock()
+		defer mu.Unlock()
+		f := down.GetFollowing()
+		request.Stand(all, request.Followed(f))
+		err = cmp.Or(err, failed, coreError(f.GetCode(), f.GetMessage()))
+	})
+	out.of = request.Page(&wire.Conversations{Before: in.Before, Limit: in.Limit}, all)
 	return out, err
 }

@@ -1,0 +1,99 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/lobby"
+	"muster/edge/request"
+)
+
+type explainLobbyRequest struct {
+	Room string `path:"room" maxLength:"128" doc:"The lobby's room ID, for example game:7."`
+}
+
+func (a *API) addLobbyRoutes() {
+	handle(a, huma.Operation{
+		OperationID: "explain-lobby", Method: http.MethodGet, Path: "/v1/rooms/{room}/explain",
+		Tags: []string{"lobbies"}, Summary: "Explain a lobby's state",
+		Description: "Returns the lobby's node, seats, invites and waitlist, and its last 500 changes with the cause " +
+			"of each. The response is for debugging, and its fields can change.",
+	}, a.explainLobby)
+}
+
+func (a *API) explainLobby(ctx context.Context, in *explainLobbyRequest) (Document, error) {
+	if !wire.ValidRoom(in.Room) {
+		return nil, badRequest("path.room: must be the ID of a lobby, such as game:7")
+	}
+	ask := &link.Ask{App: appOf(ctx), What: &link.Ask_Lobby{Lobby: in.Room}}
+	shard := link.ShardOf(ask.App, link.KindRoom, in.Room)
+	down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
+	if err != nil {
+		return nil, err
+	}
+	return Document(down.GetAnswer().GetJson()), refusalOf(down)
+}
+
+// leaveLobbies removes an erased user from the lobbies of all shards. A core node that rejects the query is too old to
+// have lobbies.
+func (a *API) leaveLobbies(ctx context.Context, m *link.Erased) error {
+	errs := make([]error, link.Shards)
+	eachShard(allShards, func(shard uint32) {
+		ask := &link.Ask{App: appOf(ctx), What: &link.Ask_Erased{Erased: m}}
+		down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
+		if errs[shard] = err; err == nil && down.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
+			errs[shard] = refusalOf(down)
+		}
+	})
+	return cmp.Or(errs...)
+}
+
+type lobbyListRequest struct {
+	Body unwatched
+}
+
+// unwatched is lobby.list without the fields for a subscription, which needs a socket.
+type unwatched struct {
+	command[wire.LobbyList, *wire.LobbyList]
+}
+
+// Schema implements huma.SchemaProvider.
+func (unwatched) Schema(huma.Registry) *huma.Schema {
+	return schemaWithout(new(wire.LobbyList), "watch", "end")
+}
+
+func (a *API) listLobbies(
+	ctx context.Context, in *lobbyListRequest,
+) (out reply[wire.LobbyPage, *wire.LobbyPage], _ error) {
+	from, m := request.Caller{}, in.Body.of
+	if err := a.check(ctx, &from, &wire.Command{Method: &wire.Command_LobbyList{LobbyList: m}}); err != nil {
+		return out, err
+	}
+	d := a.directory(ctx).List(from.App, m)
+	out.of = lobby.Page(d, "")
+	return out, refusalOf(d)
+}
+
+func (a *API) directory(ctx context.Context) lobby.Directory {
+	return func(up *link.Up) (*link.Down, error) { return a.call(ctx, up) }
+}
+
+// joinToken gets the claims of a join token from the lobby, and signs them.
+func (a *API) joinToken(ctx context.Context, in *RoomPath) (out reply[wire.JoinToken, *wire.JoinToken], err error) {
+	m := &wire.LobbyToken{Room: in.Room}
+	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_LobbyToken{LobbyToken: m}})
+	if err != nil {
+		return out, err
+	}
+	if out.of = proto.CloneOf(r.GetLobbyToken()); a.passes.Sign(ctx, appOf(ctx), out.of) != nil {
+		return out, Fail(wire.CodeNotReady, time.Second, "the signing key for join tokens is not available yet")
+	}
+	return out, nil
+}
