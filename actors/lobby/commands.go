@@ -70,7 +70,7 @@ func (s *step) checkTerm() kernel.Reply {
 // handleSeat moves users to other seat types, and changes the caller's seat data.
 func (s *step) handleSeat(m *wire.LobbySeat) kernel.Reply {
 	seats, moderator := s.seats(), s.callerHas(schema.Moderator)
-	if m.Data != nil && !seats.Member(s.caller()) {
+	if m.Data != nil && !seats.IsMember(s.caller()) {
 		return rejectNoSeat()
 	}
 	var wants []seating.Want
@@ -82,12 +82,12 @@ func (s *step) handleSeat(m *wire.LobbySeat) kernel.Reply {
 			return kernel.Reject(core.Denied, "only moderators can move other users")
 		case seats.Running(): // otherwise a spectator could bypass the backfill limit
 			return kernel.Reject(core.Locked, "only moderators can move users while the game is running")
-		case !seats.Chooses(want):
+		case !seats.CanMoveSelf(want):
 			return kernel.Reject(core.Denied, "only moderators can assign or vacate seats of this type")
 		}
 		wants = append(wants, want)
 	}
-	return s.withSeatData(m.Data, func() kernel.Reply { return s.annotateFull(seats.Move(wants)) })
+	return s.withSeatData(m.Data, func() kernel.Reply { return s.annotateFull(seats.MoveSeats(wants)) })
 }
 
 // finishLifecycleCommand turns the result of a command that can change the phase into its reply.
@@ -100,7 +100,7 @@ func (s *step) finishLifecycleCommand(result kernel.Reply) kernel.Reply {
 }
 
 func (s *step) handleReady(m *wire.LobbyReady) kernel.Reply {
-	return s.finishLifecycleCommand(s.seats().Ready(s.caller(), m.Ready))
+	return s.finishLifecycleCommand(s.seats().SetReady(s.caller(), m.Ready))
 }
 
 func (s *step) handleStart(m *wire.LobbyStart) kernel.Reply {
@@ -113,9 +113,9 @@ func (s *step) handleStart(m *wire.LobbyStart) kernel.Reply {
 // handleOwner makes another member the owner, or names the owner's successors.
 func (s *step) handleOwner(m *wire.LobbyOwner) kernel.Reply {
 	if m.User == "" {
-		return s.finishLifecycleCommand(s.seats().Name(m.Successors))
+		return s.finishLifecycleCommand(s.seats().NameSuccessors(m.Successors))
 	}
-	r := s.seats().MayOwn(m.User)
+	r := s.seats().CheckOwner(m.User)
 	if r.OK() && m.User != s.room.Head().Owner {
 		s.chat.LogMembers(s.setOwner(nil, m.User))
 	}

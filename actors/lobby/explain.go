@@ -39,7 +39,7 @@ func (s *step) checkInvariants() {
 	if s.seats().Overbooked() {
 		s.count(BrokenCapacity)
 	}
-	if s.seats().Members() != int(s.room.Head().Members) {
+	if s.seats().CountMembers() != int(s.room.Head().Members) {
 		s.count(BrokenMembers)
 	}
 	for range s.room.StrayOwners() {

@@ -31,7 +31,7 @@ func joiners(in *kernel.Input) (users []string) {
 
 // StillWaits implements kernel.Waiter.
 func (r *Room) StillWaits(in *kernel.Input) bool {
-	return r.seats != nil && r.Settings().Lobby.GetGroup() != "" && slices.ContainsFunc(joiners(in), r.seats.Pends)
+	return r.seats != nil && r.Settings().Lobby.GetGroup() != "" && slices.ContainsFunc(joiners(in), r.seats.IsPending)
 }
 
 // awaitsGroup reports whether the command must not run, because its seats are pending or were not granted. It then
@@ -66,22 +66,22 @@ func (s *step) requestGroupSeats(wants []seating.Want) kernel.Reply {
 		}
 	}
 	join, create := in.Command.GetRoomJoin(), in.Command.GetRoomCreate()
-	request := &seating.Claim{First: s.room.Head().Offset == 0, Party: join.GetParty()}
-	users, r := seats.Claim(wants, request, in.User, join.GetSwitch() || create.GetSwitch())
+	request := &seating.GroupReservation{First: s.room.Head().Offset == 0, Party: join.GetParty()}
+	users, r := seats.RequestSeats(wants, request, in.User, join.GetSwitch() || create.GetSwitch())
 	s.room.rejections.Clear(users)
-	s.chat.Out.Wait = r.OK() && slices.ContainsFunc(wants, func(w seating.Want) bool { return seats.Pends(w.User) })
+	s.chat.Out.Wait = r.OK() && slices.ContainsFunc(wants, func(w seating.Want) bool { return seats.IsPending(w.User) })
 	return s.annotateFull(r)
 }
 
 // applyVerdict applies the decision of a user's seats actor.
 func (s *step) applyVerdict(user string, v *seating.Verdict) {
-	decided := s.seats().Hear(user, v)
+	decided := s.seats().ApplyVerdict(user, v)
 	if !decided.Taken {
 		s.room.rejections.Record(decided.Users, user, "room", v)
 		return
 	}
-	if s.notifyParty(decided.Party); decided.Maker != "" && s.room.Head().Owner == "" {
-		s.chat.LogMembers(s.chat.SetRole([]string{decided.Maker}, schema.Owner, 0))
+	if s.notifyParty(decided.Party); decided.Creator != "" && s.room.Head().Owner == "" {
+		s.chat.LogMembers(s.chat.SetRole([]string{decided.Creator}, schema.Owner, 0))
 	}
 }
 
@@ -92,12 +92,12 @@ func (s *step) sendHoldings() {
 	if seats == nil {
 		return
 	}
-	if seats.Mend(); seats.Stillborn && s.room.Exists() && s.room.Head().LastJoin == 0 {
+	if seats.ReleaseIncomplete(); seats.FounderRejected && s.room.Exists() && s.room.Head().LastJoin == 0 {
 		rejections := s.room.rejections // the waiting room.create still needs its answer
 		s.chat.Discard()
 		s.room.rejections = rejections
 	}
-	for _, n := range seats.Notices {
+	for _, n := range seats.Holdings {
 		s.chat.Out.Send(seating.SeatsKind, n.User, &seating.Message{What: &seating.Message_Hold{Hold: n.Hold}})
 	}
 }

@@ -32,8 +32,8 @@ func (s *step) handleReserve(m *wire.LobbyReserve) kernel.Reply {
 	}
 	users, r := s.eligibleGuests(m.Users)
 	if r.OK() {
-		until := s.chat.Now + int64(cmp.Or(m.TtlMs, seating.Hold))
-		r = s.annotateFull(s.seats().Give(seating.Group(users, m.Type), seating.Reserved, until))
+		until := s.chat.Now + int64(cmp.Or(m.TtlMs, seating.DefaultHoldMs))
+		r = s.annotateFull(s.seats().GiveSeats(seating.WantsOfType(users, m.Type), seating.Reserved, until))
 	}
 	if !r.OK() {
 		return r
@@ -46,7 +46,7 @@ func (s *step) handleReserve(m *wire.LobbyReserve) kernel.Reply {
 func (s *step) handleInvite(m *wire.LobbyInvite) kernel.Reply {
 	seats, join := s.seats(), s.room.Settings().Join
 	open := join == "everyone" || join == "friends"
-	if !s.callerHas(schema.Moderator) && (!open || m.Hold || m.End || seats.Assigned(m.Type)) {
+	if !s.callerHas(schema.Moderator) && (!open || m.Hold || m.End || seats.IsAssigned(m.Type)) {
 		return kernel.Reject(core.Denied, "only moderators can send or end this kind of invite")
 	}
 	if m.End {
@@ -115,7 +115,7 @@ type guestEvent struct {
 // are not entries.
 func (s *step) emitGuestEvents() {
 	seats := s.seats()
-	for _, change := range seats.News {
+	for _, change := range seats.GuestChanges {
 		eventType, data := "lobby.wait", guestEvent{Room: s.room.ID(), Type: change.Type, Reason: change.Reason}
 		if change.Reason == "" {
 			data.Until = change.Until
@@ -128,5 +128,5 @@ func (s *step) emitGuestEvents() {
 		}
 		s.chat.Out.Events = append(s.chat.Out.Events, kernel.Event{Type: eventType, User: change.User, Data: data})
 	}
-	seats.News = nil
+	seats.GuestChanges = nil
 }

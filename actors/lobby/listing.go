@@ -121,7 +121,7 @@ func (s *step) Discovered() bool {
 	settings, join := s.room.Settings().Lobby, s.chat.In.Command.GetRoomJoin()
 	code, _ := wire.LobbyCode(join.GetCode())
 	return settings.GetListed() || code != "" && code == s.requestedCode() ||
-		settings.GetJoinable() && s.seats().Member(join.GetFriend())
+		settings.GetJoinable() && s.seats().IsMember(join.GetFriend())
 }
 
 // quickJoinMovesOn lists the rejections after which a quick-join tries another lobby.
@@ -134,7 +134,7 @@ func (s *step) joinAfterLookup(m *wire.RoomJoin) (r kernel.Reply) {
 	if m.Quick == nil || !s.room.Exists() {
 		return s.chat.Execute()
 	}
-	if seats := s.seats(); seats != nil && seats.Seated(s.caller()) || s.matchesSearch(m.Quick) {
+	if seats := s.seats(); seats != nil && seats.HasSeat(s.caller()) || s.matchesSearch(m.Quick) {
 		r = s.chat.Execute()
 	} else {
 		r = kernel.Reject(core.Full, "the lobby no longer matches the search")

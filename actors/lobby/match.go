@@ -15,9 +15,9 @@ func (s *step) openMatch(pool string, m *seating.Match) {
 	create := &wire.RoomCreate{Settings: &wire.RoomSettings{Lobby: &wire.LobbySettings{
 		Owner: cmp.Or(defaults.GetOwner(), "oldest"), // otherwise no member would ever become the owner
 	}}}
-	if !s.room.Exists() && defaults != nil && seating.Fits(defaults, m.Players).OK() &&
+	if !s.room.Exists() && defaults != nil && seating.CheckFit(defaults, m.Players).OK() &&
 		s.discardIfRejected(s.chat.Create(create)).OK() {
-		if s.Flush(); s.seats().Await(m).OK() {
+		if s.Flush(); s.seats().ReserveMatch(m).OK() {
 			news.What = seating.MatchNews_OPEN
 		}
 	}
@@ -30,12 +30,12 @@ func (s *step) advanceMatch() {
 	if seats == nil || !s.room.Exists() {
 		return
 	}
-	awaited, pool := seats.Awaited()
-	switch gone, late := seats.Missing(); {
+	awaited, pool := seats.AwaitedPlayers()
+	switch gone, late := seats.MissingPlayers(); {
 	case len(gone) > 0:
 		s.chat.End()
 	case len(awaited) > 0 && len(late) == 0:
-		seats.Complete()
+		seats.CompleteMatch()
 		s.sendToQueue(pool, &seating.MatchNews{What: seating.MatchNews_COMPLETE})
 	}
 }
@@ -43,8 +43,8 @@ func (s *step) advanceMatch() {
 // breakMatch reports to the queue that the lobby ends before all players have joined. It blames the players who caused
 // that, or else those who have not joined.
 func (s *step) breakMatch() {
-	awaited, pool := s.seats().Awaited()
-	blamed, late := s.seats().Missing()
+	awaited, pool := s.seats().AwaitedPlayers()
+	blamed, late := s.seats().MissingPlayers()
 	switch {
 	case len(awaited) == 0:
 		return

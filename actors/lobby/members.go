@@ -33,7 +33,7 @@ func (s *step) Admit(users []string, request proto.Message) kernel.Reply {
 	if r := s.chat.CheckAdmission(users); !r.OK() {
 		return r
 	}
-	wants := seating.Group(users, "")
+	wants := seating.WantsOfType(users, "")
 	if create, ok := request.(*wire.RoomCreate); ok {
 		return s.seatFounders(create, wants)
 	}
@@ -52,8 +52,8 @@ func (s *step) seatFounders(m *wire.RoomCreate, wants []seating.Want) kernel.Rep
 		return group
 	case s.room.Head().Ephemeral == defaults.GetConversation():
 		return kernel.Reject(core.Denied, "room.create.settings.lobby.conversation: only the backend can set it")
-	case defaults != nil && s.seats().Assigned(m.Type):
-		return seating.NotChosen(m.Type)
+	case defaults != nil && s.seats().IsAssigned(m.Type):
+		return seating.RejectAssignedType(m.Type)
 	}
 	if r := s.chat.CheckClientID(); !in.ClientID.IsZero() && !r.OK() { // a late retry must not recreate an ended lobby
 		return r
@@ -65,7 +65,7 @@ func (s *step) seatFounders(m *wire.RoomCreate, wants []seating.Want) kernel.Rep
 // seatCaller gives the caller a seat, or a place on the waitlist.
 func (s *step) seatCaller(m *wire.RoomJoin) kernel.Reply {
 	seats, user, backend := s.seats(), s.caller(), s.chat.In.Backend
-	want, r := seats.Wish(user, m, backend)
+	want, r := seats.ChooseSeat(user, m, backend)
 	if !r.OK() {
 		return r
 	}
@@ -77,7 +77,7 @@ func (s *step) seatCaller(m *wire.RoomJoin) kernel.Reply {
 	case !m.Wait:
 		s.effects.FullForAll = !backend && !seats.Expects(user) && s.room.Settings().Join != "friends"
 	default:
-		if r = s.annotateFull(seats.Wait(want)); r.OK() {
+		if r = s.annotateFull(seats.JoinWaitlist(want)); r.OK() {
 			s.chat.RememberUser(user, s.chat.Member(user))
 		}
 	}
@@ -92,13 +92,13 @@ func (s *step) takeSeats(wants []seating.Want) kernel.Reply {
 	case s.room.Settings().Lobby.Group != "":
 		return s.requestGroupSeats(wants)
 	}
-	return s.annotateFull(s.seats().Take(wants))
+	return s.annotateFull(s.seats().TakeSeats(wants))
 }
 
 // annotateFull counts a FULL rejection and adds the length of the waitlist to it. Other replies pass unchanged.
 func (s *step) annotateFull(r kernel.Reply) kernel.Reply {
 	if r.Code == core.Full {
-		r.Data = fmt.Sprintf(`{"waiting":%d}`, s.seats().Waiting())
+		r.Data = fmt.Sprintf(`{"waiting":%d}`, s.seats().WaitlistLength())
 		s.count(RejectedFull)
 	}
 	return r
@@ -106,12 +106,12 @@ func (s *step) annotateFull(r kernel.Reply) kernel.Reply {
 
 // withSeatData patches the caller's seat data and makes a change: both or neither.
 func (s *step) withSeatData(patch *wire.MemberData, change func() kernel.Reply) kernel.Reply {
-	data, r := s.seats().Patched(s.caller(), patch)
+	data, r := s.seats().PatchData(s.caller(), patch)
 	if !r.OK() {
 		return r
 	}
 	if r = change(); r.OK() {
-		s.seats().Keep(s.caller(), data)
+		s.seats().SetData(s.caller(), data)
 	}
 	return r
 }
@@ -120,31 +120,31 @@ func (s *step) withSeatData(patch *wire.MemberData, change func() kernel.Reply) 
 func (s *step) Release(user string, banned bool) {
 	switch {
 	case banned:
-		s.seats().Free(user, seating.Banned)
+		s.seats().FreeSeat(user, seating.Banned)
 	case user == s.caller():
-		s.seats().Free(user, seating.Left)
+		s.seats().FreeSeat(user, seating.Left)
 	default:
-		s.seats().Free(user, seating.Kicked)
+		s.seats().FreeSeat(user, seating.Kicked)
 	}
 }
 
 // CompleteEntry implements chat.Extension. It also stores the seats that have changed.
 func (s *step) CompleteEntry(changes []*wire.MemberChange) ([]*wire.MemberChange, *wire.Lobby) {
 	seats, room := s.seats(), &s.chat
-	for _, user := range seats.Call() {
-		s.sendNotice(user, "", "seat", room.Now+seating.Hold)
+	for _, user := range seats.PromoteWaitlist() {
+		s.sendNotice(user, "", "seat", room.Now+seating.DefaultHoldMs)
 	}
 	for _, user := range seats.Changed() {
 		switch isMember := room.Member(user).IsMember(); {
-		case !isMember && seats.Member(user):
+		case !isMember && seats.IsMember(user):
 			changes = append(changes, room.SetRole([]string{user}, schema.Ordinary, 0)...)
-		case isMember && !seats.Member(user):
+		case isMember && !seats.IsMember(user):
 			changes = append(changes, room.RemoveMember(user)...)
 		}
 	}
 	if len(changes) > 0 || s.mayHaveChanged() {
 		changes = s.setOwner(changes, seats.Settle(s.room.Head().Owner))
-		if awake, changed := seats.Wake(); changed {
+		if awake, changed := seats.UpdateAwake(); changed {
 			s.effects.Awake = &awake
 		}
 	}
@@ -189,7 +189,7 @@ func (s *step) Flush() {
 // CompleteState implements chat.Extension.
 func (s *step) CompleteState(state *wire.RoomState, seesSeats bool) {
 	seats := s.seats()
-	if state.Place = uint32(seats.Place(s.caller())); seesSeats {
-		state.Lobby, state.Self = seats.Snapshot(), seats.Self(s.caller())
+	if state.Place = uint32(seats.WaitlistPosition(s.caller())); seesSeats {
+		state.Lobby, state.Self = seats.Snapshot(), seats.PrivateData(s.caller())
 	}
 }

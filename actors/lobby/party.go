@@ -18,7 +18,7 @@ func PartyMembers(id string, rows core.Rows, caller kernel.Caller) (members []se
 	switch r := s.authorizeQuery(); {
 	case !r.OK():
 		return nil, r
-	case !seats.Member(caller.User):
+	case !seats.IsMember(caller.User):
 		return nil, rejectNoSeat()
 	case seats.Settings.Group == "": // without a group, the owner could have added anyone
 		return nil, kernel.Reject(core.BadRequest, "party: must be a lobby that has a group")
@@ -28,7 +28,7 @@ func PartyMembers(id string, rows core.Rows, caller kernel.Caller) (members []se
 		return nil, kernel.Reject(core.Limit, "a party can have at most %d members", wire.MaxParty)
 	}
 	for _, seat := range seats.Snapshot().Seats {
-		if seats.Member(seat.User) {
+		if seats.IsMember(seat.User) {
 			members = append(members, seating.Companion{
 				User: seat.User, Attributes: s.chat.Member(seat.User).Attributes,
 			})
@@ -61,7 +61,7 @@ func (s *step) seatParty(m *wire.RoomJoin) kernel.Reply {
 		if r := s.checkCompanion(user); !r.OK() {
 			return r
 		}
-		want, r := seats.Wish(user, m, in.Backend)
+		want, r := seats.ChooseSeat(user, m, in.Backend)
 		if !r.OK() {
 			return r
 		}
@@ -69,7 +69,7 @@ func (s *step) seatParty(m *wire.RoomJoin) kernel.Reply {
 	}
 	r := s.chat.CheckAdmission(users)
 	if r.OK() && !in.Backend {
-		r = seats.Shut(wants...)
+		r = seats.CheckBackfill(wants...)
 	}
 	if r.OK() {
 		r = s.withSeatData(m.Data, func() kernel.Reply { return s.takeSeats(wants) })

@@ -64,7 +64,7 @@ func (r *Room) Expects(user string, rows core.Rows) bool {
 }
 
 // EachExpected visits the users whom the lobby expects. Call it only after a step that set Effects.FullForAll.
-func (r *Room) EachExpected(visit func(user string)) { r.seats.Inside(visit) }
+func (r *Room) EachExpected(visit func(user string)) { r.seats.EachExpected(visit) }
 
 // MarkDirty records that a user has entered or left, so that the lobby reconciles its seats with its occupants.
 func (r *Room) MarkDirty() { r.reconciled = false }

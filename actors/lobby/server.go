@@ -18,7 +18,7 @@ func init() {
 // else use such an ID.
 func (r *Room) isCurrentServer(user string, rows core.Rows) bool {
 	launch, isServer := wire.LaunchOf(user)
-	return isServer && r.IsLobby() && r.loadSeats(rows).Hooked() && r.seats.Launch() == launch
+	return isServer && r.IsLobby() && r.loadSeats(rows).UsesHook() && r.seats.Launch() == launch
 }
 
 // authorizeServer checks a command from a game server, which then acts as the backend. It returns false after setting a
@@ -32,7 +32,7 @@ func (s *step) authorizeServer() bool {
 	case !allowedForServer(in.Command, s.room.Settings().Lobby.Owner == "server"):
 		s.chat.Out.Reply = kernel.Reject(core.Denied, "the game server may not do that")
 	default:
-		s.seats().Renew()
+		s.seats().RenewLease()
 		asBackend := *in
 		// A cast keeps its sender, so that players can answer.
 		if asBackend.Backend = true; in.Command.GetCast() == nil {
@@ -59,15 +59,15 @@ func allowedForServer(c *wire.Command, ownsLobby bool) bool {
 
 // handleServer applies an update from the game server. Without a launch webhook, the owner sends it.
 func (s *step) handleServer(m *wire.LobbyServer) kernel.Reply {
-	if s.seats().Hooked() && !s.chat.In.Backend {
+	if s.seats().UsesHook() && !s.chat.In.Backend {
 		return kernel.Reject(core.Denied, "only the game server or the backend can do that")
 	}
-	return s.finishLifecycleCommand(s.seats().Serve(m))
+	return s.finishLifecycleCommand(s.seats().ApplyServerUpdate(m))
 }
 
 // handleToken returns the contents of a member's join token. The edge node signs it.
 func (s *step) handleToken(*wire.LobbyToken) kernel.Reply {
-	if !s.seats().Member(s.caller()) {
+	if !s.seats().IsMember(s.caller()) {
 		return kernel.Reject(core.NotMember, "only members can get a join token")
 	}
 	token, r := s.seats().Token(s.caller())
@@ -81,14 +81,14 @@ func (s *step) handleToken(*wire.LobbyToken) kernel.Reply {
 // advanceLaunch requests a game server if that is due, and acts on a game that has started or a launch that has ended.
 func (s *step) advanceLaunch() {
 	seats := s.seats()
-	if seats.Asks() {
+	if seats.ShouldCallHook() {
 		in := s.chat.In
 		s.chat.In = &kernel.Input{Caller: kernel.Caller{Backend: true}}
 		s.effects.Launch, s.chat.In = s.chat.Snapshot(), in
 	}
-	change := seats.Turn()
-	if change.Over != "" {
-		s.chat.Effects.Revoked = append(s.chat.Effects.Revoked, wire.ServerUser(change.Over))
+	change := seats.LaunchChange()
+	if change.Ended != "" {
+		s.chat.Effects.Revoked = append(s.chat.Effects.Revoked, wire.ServerUser(change.Ended))
 	}
 	if change.Failed {
 		s.count(LaunchFailed)
@@ -96,9 +96,9 @@ func (s *step) advanceLaunch() {
 	if change.ServerGone {
 		s.count(ServerGone)
 	}
-	if change.Begun {
+	if change.Started {
 		s.count(GameStarted)
-		for _, user := range seats.Away() {
+		for _, user := range seats.DisconnectedUsers() {
 			s.sendNotice(user, "", "launch", s.chat.Now+launchNoticeMs)
 		}
 	}

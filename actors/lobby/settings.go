@@ -16,7 +16,7 @@ func (s *step) CheckSettings(change *wire.LobbySettings) kernel.Reply {
 	if r := checkGroup(change, s.room.Settings().Lobby); !r.OK() {
 		return r
 	}
-	return s.seats().Allows(change)
+	return s.seats().CheckSettings(change)
 }
 
 // checkGroup rejects settings that differ from the exclusive group of the lobby, or of its kind.
@@ -33,11 +33,11 @@ func checkGroup(change, current *wire.LobbySettings) kernel.Reply {
 func (s *step) SettingsChanged(m *wire.RoomSet) {
 	rules := &wire.LobbySettings{}
 	if change := m.Settings.GetLobby(); change != nil {
-		s.seats().Adapt()
+		s.seats().ApplySettings()
 		proto.Merge(rules, change)
 	}
 	rules.Locked, rules.Listed, rules.Code, rules.Joinable = nil, nil, nil, nil
 	if proto.Size(rules) > 0 || m.Document.GetPublic() != "" {
-		s.seats().Reset()
+		s.seats().ResetReady()
 	}
 }

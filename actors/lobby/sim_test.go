@@ -327,7 +327,7 @@ func (s *lobbySim) checkAnswer(in *kernel.Input, out *kernel.Output) {
 func (s *lobbySim) checkLine(*kernel.Input, *kernel.Output) {
 	for _, user := range players {
 		p := &seating.Pass{}
-		waits := s.rows.Get(core.Row{Kind: seating.OfPlace, ID: user}, p)
+		waits := s.rows.Get(core.Row{Kind: seating.OfWaitlist, ID: user}, p)
 		if waits && s.takes(p.Type) && !s.settings.Lobby.GetLocked() {
 			s.fail("a seat is free, and %s waits for %v: %v", user, p, s.seats)
 		}

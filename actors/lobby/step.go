@@ -137,11 +137,11 @@ func (s *step) handleMessage(m *seating.Message) kernel.Reply {
 	case isGrant:
 		s.applyCodeGrant(from, m.GetGranted())
 	case m.GetWent():
-		seats.Went(from)
+		seats.SetDestination(from)
 	case m.GetVerdict() != nil:
 		s.applyVerdict(from, m.GetVerdict())
 	default:
-		seats.Decline(m.GetMatchNews().Out)
+		seats.DeclineMatch(m.GetMatchNews().Out)
 	}
 	return kernel.Reply{}
 }
@@ -153,8 +153,8 @@ func (s *step) reconcile() (ended bool) {
 		return false
 	}
 	s.room.reconciled = true
-	seats.Look()
-	if seats.Due(); !seats.Over() {
+	seats.Reconcile()
+	if seats.Expire(); !seats.Abandoned() {
 		return false
 	}
 	s.chat.End()
@@ -178,6 +178,6 @@ func (s *step) updateTimers() int64 {
 		return 0
 	}
 	s.advanceLaunch()
-	s.room.awake, s.room.nextTimer = seats.Awake(), seats.Next()
-	return seats.Alarm()
+	s.room.awake, s.room.nextTimer = seats.Awake(), seats.NextTimer()
+	return seats.StoredTimer()
 }

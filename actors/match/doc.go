@@ -1,25 +1,26 @@
-// Package match is the pure core of what spans lobbies: a user's seats in exclusive groups, and the queues of
-// matchmaking. It has no I/O, clock, goroutine, lock, log or randomness. Both are a kernel.Actor.
+// Package match has the two durable actors that span lobbies: a user's seats in exclusive groups, and the queue of a
+// matchmaking pool. It does no I/O.
 //
 // # One person, one seat
 //
-// A lobby writes a seat as pending and claims it from the user's Seats, which grant it or say where the user sits. The
-// lobby then writes it as taken, or gives it up, and says so. Only when they hear "taken" do the Seats have another one
-// released. Each of these is a tell, which is stored with its cause and arrives once and in order, so any of the three
-// may die at any moment. A ticket is held in the same way, by a queue.
+// A lobby stores a seat as pending and requests it from the user's seats actor, which grants it or reports where the
+// user already is. The lobby then stores the seat as taken, or releases it, and reports that. Only after "taken" does
+// the seats actor release a seat that the new one replaces. Each of these messages is stored together with its cause
+// and arrives exactly once and in order, so any of the three actors can crash at any moment. A queue reserves a ticket
+// in the same way.
 //
 // # Matchmaking
 //
-// A Queue has the tickets of one Pool. The write that gives tickets a room decides a match. That room makes itself a
-// lobby with their seats reserved, and tells the queue who has come.
+// A queue holds the tickets of one Pool. When it decides a match, the match's room creates itself as a lobby with the
+// players' seats reserved, and reports to the queue who has joined.
 //
-// # Files
+// # Reading order
 //
-//	seats.go               where a user sits and waits
-//	queue.go, match.proto  a queue, its steps, and what is stored
-//	tickets.go             tickets come and go
-//	matches.go             matches are decided, and their lobbies answer
-//	outside.go             claim, commit and release
-//	pool.go, traits.go     the rules of a pool; what they make of a ticket
-//	search.go              who fits whom
+//	seats.go                the seats actor
+//	queue.go, match.proto   the queue and its rows
+//	tickets.go              creating and ending tickets
+//	matches.go              creating a match, and the answers from its lobby
+//	leases.go               the commands of an external matcher
+//	pool.go, attributes.go  a pool's rules; the attributes of a ticket
+//	search.go               finding tickets that fit each other
 package match

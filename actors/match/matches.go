@@ -8,20 +8,20 @@ import (
 	"muster/clients/wire"
 )
 
-// decide makes a match of tickets, and returns its lobby.
-func (s *step) decide(m found) string {
-	room := s.pool.Kind + ":" + s.name + "." + strconv.FormatUint(s.number(), 36)
+// createMatch assigns a room to the tickets, asks for that lobby to be created, and returns its ID.
+func (s *step) createMatch(m candidate) string {
+	room := s.pool.Kind + ":" + s.name + "." + strconv.FormatUint(s.nextNumber(), 36)
 	s.byRoom[room] = m.tickets
 	for i, t := range m.tickets {
 		t.Ticket.Room, t.Ticket.Region, t.Ticket.Type = room, m.region, m.teams[i]
-		s.put(t)
+		s.storeTicket(t)
 	}
 	match := &seating.Match{Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: m.players()}
 	s.out.Send(seating.LobbyKind, room, &seating.Message{What: &seating.Message_Match{Match: match}})
 	return room
 }
 
-func (m found) players() (all []*seating.Player) {
+func (m candidate) players() (all []*seating.Player) {
 	for i, t := range m.tickets {
 		for _, user := range t.Ticket.Users {
 			all = append(all, &seating.Player{User: user, Type: m.teams[i]})
@@ -30,22 +30,22 @@ func (m found) players() (all []*seating.Player) {
 	return all
 }
 
-// news takes what the lobby of a match says.
-func (s *step) news(n *seating.MatchNews) {
+// applyMatchNews applies a message from the lobby of a match.
+func (s *step) applyMatchNews(n *seating.MatchNews) {
 	out := func(user string) bool { return slices.Contains(n.Out, user) }
 	for _, t := range s.byRoom[s.in.From] {
 		switch {
 		case n.What == seating.MatchNews_OPEN:
-			s.become(t, matched)
+			s.setState(t, matched)
 		case n.What == seating.MatchNews_COMPLETE:
-			s.end(t, joined)
+			s.endTicket(t, joined)
 		case n.What == seating.MatchNews_FAILED:
-			s.end(t, failed)
+			s.endTicket(t, failed)
 		case slices.ContainsFunc(t.Ticket.Users, out):
-			s.end(t, declined)
-		default: // back to its place
-			t.Ticket.Room, t.Ticket.Region, t.Ticket.Type, t.Claim, t.ClaimedUntil = "", "", "", 0, 0
-			s.become(t, waiting)
+			s.endTicket(t, declined)
+		default: // the ticket keeps its place in the queue
+			t.Ticket.Room, t.Ticket.Region, t.Ticket.Type, t.Lease, t.LeasedUntil = "", "", "", 0, 0
+			s.setState(t, waiting)
 		}
 	}
 	if n.What != seating.MatchNews_OPEN {

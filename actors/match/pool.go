@@ -15,25 +15,25 @@ import (
 	"muster/clients/wire"
 )
 
-// Pool is the rules by which tickets are matched.
+// Pool holds the rules by which tickets are matched.
 type Pool struct {
-	Kind    string   // of the lobbies of its matches
-	Group   string   // of that kind, in which a user has one ticket; else the pool is a group of its own
+	Kind    string   // the room kind of the lobbies for its matches
+	Group   string   // the exclusive group in which a user can have one ticket: the kind's, or else the pool's own
 	Max     int      // players
-	Min     Span     // players, falling
-	Teams   []string // types of seats, of equal size
+	Min     Span     // players; decreases while a ticket waits
+	Teams   []string // seat types, all of the same size
 	Equal   []string // attributes
 	Near    []Near
-	Client  []string // attributes that a client may give itself
+	Client  []string // the attributes that a client can set
 	Regions []string
 	Ping    Span  // ms
-	WidenMs int64 // in which each Span goes from its first value to its last
-	Outside bool  // only a matcher outside makes matches
+	WidenMs int64 // the time in which each Span goes from its first value to its last
+	Outside bool  // only an external matcher creates matches
 
-	lobby *wire.LobbySettings // of the kind
+	lobby *wire.LobbySettings // the kind's default settings
 }
 
-// Near is an attribute whose values in a match are at most some distance apart.
+// Near is an attribute whose values in a match must be within a distance of each other.
 type Near struct {
 	Name   string
 	Within Span
@@ -42,7 +42,7 @@ type Near struct {
 // Span is a limit that changes while a ticket waits.
 type Span struct{ First, Last float64 }
 
-// at is the limit after a part of the time, from 0 to 1.
+// at returns the limit after a fraction of the widening time, from 0 to 1.
 func (s Span) at(part float64) float64 { return s.First + (s.Last-s.First)*part }
 
 // Bounds of a pool.
@@ -51,7 +51,7 @@ const (
 	maxWiden   = 3_600_000
 )
 
-// Pools reads the setting of that name: pool:rule=value. kinds are the settings that rooms are made with.
+// Pools parses the setting `pools`, a list of pool:rule=value. kinds has the default settings of each room kind.
 func Pools(list []string, kinds map[string]*wire.RoomSettings) (map[string]*Pool, error) {
 	pools := map[string]*Pool{}
 	for _, line := range list {
@@ -63,7 +63,7 @@ func Pools(list []string, kinds map[string]*wire.RoomSettings) (map[string]*Pool
 		if pools[name] == nil {
 			pools[name] = &Pool{Kind: name, Max: 2, Ping: Span{50, 150}, WidenMs: 30_000}
 		}
-		if err := pools[name].set(rule, value); err != nil {
+		if err := pools[name].setRule(rule, value); err != nil {
 			return nil, fmt.Errorf("pools: %q: %w", line, err)
 		}
 	}
@@ -79,33 +79,33 @@ func Pools(list []string, kinds map[string]*wire.RoomSettings) (map[string]*Pool
 	return pools, nil
 }
 
-func (p *Pool) set(rule, value string) (err error) {
+func (p *Pool) setRule(rule, value string) (err error) {
 	switch rule {
 	case "kind":
 		p.Kind = value
 	case "max":
-		p.Max, err = whole(value, maxPlayers)
+		p.Max, err = parseCount(value, maxPlayers)
 	case "min":
-		p.Min, err = span(value)
+		p.Min, err = parseSpan(value)
 	case "team":
-		err = add(&p.Teams, value)
+		err = appendName(&p.Teams, value)
 	case "equal":
-		err = add(&p.Equal, value)
+		err = appendName(&p.Equal, value)
 	case "client":
-		err = add(&p.Client, value)
+		err = appendName(&p.Client, value)
 	case "region":
-		err = add(&p.Regions, value)
+		err = appendName(&p.Regions, value)
 	case "near":
 		name, limits, _ := strings.Cut(value, ":")
-		within, bad := span(limits)
+		within, bad := parseSpan(limits)
 		if p.Near = append(p.Near, Near{name, within}); bad != nil || !wire.ValidID(name) {
 			err = errors.New("must be an attribute and its distance, such as rating:50..400")
 		}
 	case "ping":
-		p.Ping, err = span(value)
+		p.Ping, err = parseSpan(value)
 	case "widen_ms":
 		var ms int
-		ms, err = whole(value, maxWiden)
+		ms, err = parseCount(value, maxWiden)
 		p.WidenMs = int64(ms)
 	case "matcher":
 		if p.Outside = value == "outside"; !p.Outside && value != "builtin" {
@@ -118,7 +118,7 @@ func (p *Pool) set(rule, value string) (err error) {
 	return err
 }
 
-func whole(text string, most int) (int, error) {
+func parseCount(text string, most int) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 || n > most {
 		return 0, fmt.Errorf("must be between 1 and %d", most)
@@ -126,7 +126,7 @@ func whole(text string, most int) (int, error) {
 	return n, nil
 }
 
-func span(text string) (Span, error) {
+func parseSpan(text string) (Span, error) {
 	first, last, changes := strings.Cut(text, "..")
 	if !changes {
 		last = first
@@ -139,7 +139,7 @@ func span(text string) (Span, error) {
 	return Span{a, b}, nil
 }
 
-func add(names *[]string, name string) error {
+func appendName(names *[]string, name string) error {
 	if !wire.ValidID(name) || slices.Contains(*names, name) {
 		return errors.New("must be a unique name with characters from A-Z a-z 0-9 . _ @ + = -")
 	}
@@ -147,7 +147,7 @@ func add(names *[]string, name string) error {
 	return nil
 }
 
-// check says which rules contradict each other, or those of the kind.
+// check reports rules that contradict each other or the kind's settings.
 func (p *Pool) check() error {
 	switch {
 	case p.lobby == nil:
@@ -167,16 +167,18 @@ func (p *Pool) check() error {
 	for i := range full {
 		full[i] = &seating.Player{User: strconv.Itoa(i), Type: p.team(i % p.teams())}
 	}
-	if r := p.seats(full); !r.OK() {
+	if r := p.checkSeats(full); !r.OK() {
 		return fmt.Errorf("a lobby of the kind %s cannot seat a full match: %s", p.Kind, r.Message)
 	}
 	return nil
 }
 
-// seats says why a new lobby of the kind has no seats for some players.
-func (p *Pool) seats(players []*seating.Player) kernel.Reply { return seating.Fits(p.lobby, players) }
+// checkSeats decides whether a new lobby of the pool's kind can seat the players.
+func (p *Pool) checkSeats(players []*seating.Player) kernel.Reply {
+	return seating.CheckFit(p.lobby, players)
+}
 
-// attributes are those that a ticket must have.
+// attributes returns the names of the attributes that every ticket must have.
 func (p *Pool) attributes() []string {
 	names := slices.Clone(p.Equal)
 	for _, n := range p.Near {
@@ -185,7 +187,7 @@ func (p *Pool) attributes() []string {
 	return names
 }
 
-// teams is how many there are. Without any, all are one.
+// teams returns the number of teams. A pool without teams has one.
 func (p *Pool) teams() int { return max(1, len(p.Teams)) }
 
 func (p *Pool) teamSize() int { return p.Max / p.teams() }

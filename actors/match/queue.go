@@ -13,19 +13,22 @@ import (
 	"muster/clients/wire"
 )
 
-// Queue has the tickets of one pool, all in memory while there are any. It is not safe for concurrent use.
-type Queue struct {
+// queue is the durable actor for one pool. It holds all tickets in memory, and stays in memory while it has any.
+//
+// A user is in at most one ticket, and a ticket in at most one match. The write that gives tickets a room decides their
+// match. A ticket has no state until the seats actors of all its users have granted it, and is not matched before that.
+type queue struct {
 	kernel.IdleTimer
-	name    string
-	pool    *Pool // nil: there is no such pool, or no longer
-	head    Head
-	tickets []*ticket // by their ids, which is by age
-	byUser  map[string]*ticket
-	byRoom  map[string][]*ticket // of matches
-	pending int                  // tickets without a state
-	refused seating.Rejections
+	name       string
+	pool       *Pool // nil if the pool is not configured
+	head       Head
+	tickets    []*ticket // ordered by ID, which is by age
+	byUser     map[string]*ticket
+	byRoom     map[string][]*ticket // the tickets of each match
+	pending    int                  // tickets without a state
+	rejections seating.Rejections
 
-	looked, next int64 // when all tickets were looked at, and will be, Unix ms
+	scannedAt, nextScan int64 // the last and the next scan of all tickets, in Unix ms
 }
 
 type ticket struct {
@@ -35,9 +38,9 @@ type ticket struct {
 
 func (t *ticket) size() int { return len(t.Ticket.Users) }
 
-// free reports that a ticket may be put into a match.
-func (t *ticket) free(now int64) bool {
-	return t.Ticket.State == waiting && t.Ticket.Room == "" && t.ClaimedUntil <= now
+// matchable reports whether a ticket can be put into a match.
+func (t *ticket) matchable(now int64) bool {
+	return t.Ticket.State == waiting && t.Ticket.Room == "" && t.LeasedUntil <= now
 }
 
 func ticketRow(id uint64) core.Row { return core.Row{Kind: 'Q', Offset: id} }
@@ -59,21 +62,21 @@ type Effects struct {
 	GroupViolations int            // how often a user had more seats or tickets than the group allows; must be 0
 }
 
-func restoreQueue(name string, pool *Pool, rows core.Rows) *Queue {
-	q := &Queue{name: name, pool: pool, byUser: map[string]*ticket{}, byRoom: map[string][]*ticket{}}
+func restoreQueue(name string, pool *Pool, rows core.Rows) *queue {
+	q := &queue{name: name, pool: pool, byUser: map[string]*ticket{}, byRoom: map[string][]*ticket{}}
 	rows.Get(kernel.HeadRow(), &q.head)
 	rows.Each(ticketRow(0), ticketRow(math.MaxUint64), func(_ core.Row, read func(proto.Message)) bool {
 		t := &ticket{}
 		if read(&t.Entry); pool != nil {
 			t.traits = pool.traitsOf(t.Ticket)
 		}
-		q.hold(t)
+		q.index(t)
 		return true
 	})
 	return q
 }
 
-func (q *Queue) hold(t *ticket) {
+func (q *queue) index(t *ticket) {
 	if q.tickets = append(q.tickets, t); t.Ticket.State == "" {
 		q.pending++
 	}
@@ -85,31 +88,31 @@ func (q *Queue) hold(t *ticket) {
 	}
 }
 
-// place is where the ticket with an id is, or would be.
-func (q *Queue) place(id uint64) (int, bool) {
+// findTicket returns the position of the ticket with an ID, and whether it exists.
+func (q *queue) findTicket(id uint64) (int, bool) {
 	return slices.BinarySearchFunc(q.tickets, id, func(t *ticket, id uint64) int { return int(t.Ticket.Id - id) })
 }
 
 // Deadline implements kernel.Actor.
-func (q *Queue) Deadline() (time.Time, bool) {
+func (q *queue) Deadline() (time.Time, bool) {
 	if len(q.tickets) == 0 {
 		return q.IdleTimer.Deadline()
 	}
-	return time.UnixMilli(max(q.next, 1)), true // the first look is at once
+	return time.UnixMilli(max(q.nextScan, 1)), true // the first scan is due at once
 }
 
 // Idle implements kernel.Actor.
-func (q *Queue) Idle(now time.Time) bool { return len(q.tickets) == 0 && q.IdleTimer.Idle(now) }
+func (q *queue) Idle(now time.Time) bool { return len(q.tickets) == 0 && q.IdleTimer.Idle(now) }
 
 // StillWaits implements kernel.Waiter.
-func (q *Queue) StillWaits(in *kernel.Input) bool {
+func (q *queue) StillWaits(in *kernel.Input) bool {
 	t := q.byUser[in.User]
 	return t != nil && t.Ticket.State == ""
 }
 
-// step is one input under way.
+// step is a queue while it handles one input.
 type step struct {
-	*Queue
+	*queue
 	now     int64 // Unix ms
 	in      *kernel.Input
 	out     *kernel.Output
@@ -117,65 +120,67 @@ type step struct {
 }
 
 // Step implements kernel.Actor.
-func (q *Queue) Step(now time.Time, in *kernel.Input, _ core.Rows) (out kernel.Output) {
+func (q *queue) Step(now time.Time, in *kernel.Input, _ core.Rows) (out kernel.Output) {
 	q.Touch(now, in)
-	s := &step{Queue: q, now: now.UnixMilli(), in: in, out: &out}
+	s := &step{queue: q, now: now.UnixMilli(), in: in, out: &out}
 	out.Effects = &s.effects
 	numbers := q.head.Numbers
 	switch m, _ := in.Message.(*seating.Message); {
 	case in.Command != nil:
-		out.Reply = s.command()
+		out.Reply = s.handleCommand()
 	case m.GetVerdict() != nil:
-		s.verdict(m.GetVerdict())
+		s.applyVerdict(m.GetVerdict())
 	case m.GetMatchNews() != nil:
-		s.news(m.GetMatchNews())
-	case in.Timer && s.now >= q.next:
-		s.look()
+		s.applyMatchNews(m.GetMatchNews())
+	case in.Timer && s.now >= q.nextScan:
+		s.scanTickets()
 	}
-	if s.setAlarm() || q.head.Numbers != numbers {
+	if s.updateTimer() || q.head.Numbers != numbers {
 		out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: &q.head})
 	}
 	return out
 }
 
-func (s *step) command() kernel.Reply {
+func (s *step) handleCommand() kernel.Reply {
 	if s.in.Command.GetQueueLeave() != nil && (s.pool != nil || len(s.tickets) > 0) {
-		return s.leave()
+		return s.handleLeave()
 	}
 	if s.pool == nil {
 		return kernel.Reject(core.NotFound, "there is no pool %s", s.name)
 	}
 	switch m := s.in.Command.Method.(type) {
 	case *wire.Command_QueueJoin:
-		return s.join(m.QueueJoin)
+		return s.handleJoin(m.QueueJoin)
 	case *wire.Command_QueueClaim:
-		return s.claim(m.QueueClaim)
+		return s.handleClaim(m.QueueClaim)
 	case *wire.Command_QueueCommit:
-		return s.commit(m.QueueCommit)
+		return s.handleCommit(m.QueueCommit)
 	case *wire.Command_QueueRelease:
-		return s.release(m.QueueRelease)
+		return s.handleRelease(m.QueueRelease)
 	}
 	return kernel.Reject(core.BadRequest, "unknown command")
 }
 
-// number is one that was never given, also not before the shard has lost history.
-func (s *step) number() uint64 {
+// nextNumber returns a number that has never been used, even if the shard has lost history.
+func (s *step) nextNumber() uint64 {
 	s.head.Numbers = max(s.head.Numbers+1, uint64(s.now))
 	return s.head.Numbers
 }
 
-// Times between two looks at all tickets, in ms.
+// Times between two scans of all tickets, in ms.
 const (
-	lookEvery = 1000 // for limits that widen
-	lookSoon  = 100  // when a ticket has come; and 1 more for every 20 that wait
-	wakeAfter = 2000 // on another node, when nobody asks
+	scanEvery = 1000 // because limits widen over time
+	scanSoon  = 100  // after a new ticket, plus 1 for every 20 waiting tickets
+	wakeAfter = 2000 // the stored timer, which makes a new leader load the queue
 )
 
-// hurry has a new ticket looked at.
-func (s *step) hurry() { s.next = min(s.next, s.looked+lookSoon+int64(len(s.tickets))/20) }
+// scheduleScan brings the next scan forward for a new ticket.
+func (s *step) scheduleScan() {
+	s.nextScan = min(s.nextScan, s.scannedAt+scanSoon+int64(len(s.tickets))/20)
+}
 
-// setAlarm keeps one stored while tickets wait, and reports that it has changed.
-func (s *step) setAlarm() bool {
+// updateTimer keeps a timer stored while the queue has tickets, and reports whether it has changed.
+func (s *step) updateTimer() bool {
 	was := s.head.Alarm
 	if len(s.tickets) == 0 {
 		s.head.Alarm = 0
@@ -188,27 +193,27 @@ func (s *step) setAlarm() bool {
 	return s.head.Alarm != was
 }
 
-// atOnce is about how many rows and tells one look makes, as they are one proposal.
-const atOnce = 500
+// writesPerScan roughly bounds the rows and messages of one scan, which must fit one proposal.
+const writesPerScan = 500
 
-// look ends the tickets whose time is over, and matches the others.
-func (s *step) look() {
-	s.looked, s.next = s.now, s.now+1
-	enough := func() bool { return len(s.out.Writes)+len(s.out.Messages) >= atOnce }
+// scanTickets ends the expired tickets and matches the others.
+func (s *step) scanTickets() {
+	s.scannedAt, s.nextScan = s.now, s.now+1
+	enough := func() bool { return len(s.out.Writes)+len(s.out.Messages) >= writesPerScan }
 	free := make([]*ticket, 0, len(s.tickets))
 	for _, t := range slices.Clone(s.tickets) {
-		if s.expire(t); enough() {
+		if s.expireTicket(t); enough() {
 			return
-		} else if t.free(s.now) {
+		} else if t.matchable(s.now) {
 			free = append(free, t)
 		}
 	}
 	if s.pool != nil && !s.pool.Outside {
 		for m := range s.pool.matches(s.now, free) {
-			if s.decide(m); enough() {
+			if s.createMatch(m); enough() {
 				return
 			}
 		}
 	}
-	s.next = s.now + lookEvery
+	s.nextScan = s.now + scanEvery
 }

@@ -114,7 +114,7 @@ func TestOneTicketInAGroup(t *testing.T) {
 	w.wantElsewhere(t, "ann", "other", queues, `{"pool":"q","user":"ann"}`)
 	w.want(t, core.OK, "ann", "other", `{"queue.join":{"switch":true,"ttl_ms":10000}}`)
 	w.wantTickets(t, replaced, "ann")
-	if mine := Mine(w.rowsOf("ann")).Tickets; len(mine) != 1 || mine[0].Pool != "other" {
+	if mine := listHolds(w.rowsOf("ann")).Tickets; len(mine) != 1 || mine[0].Pool != "other" {
 		t.Errorf("Ann has %v", mine)
 	}
 	w.actor(name{seating.QueueKind, "other"}).kill()
@@ -146,7 +146,8 @@ func TestQueueIsBounded(t *testing.T) {
 	if r := ask(maxTickets).Reply; r.Code != core.Limit {
 		t.Errorf("one ticket more: %+v", r)
 	}
-	if out := q.Step(w.now, &kernel.Input{Timer: true}, nil); len(out.Messages) == 0 || len(out.Writes) > atOnce {
+	if out := q.Step(w.now, &kernel.Input{Timer: true}, nil); len(out.Messages) == 0 ||
+		len(out.Writes) > writesPerScan {
 		t.Errorf("one look makes %d matches in %d rows", len(out.Messages), len(out.Writes))
 	}
 }
@@ -337,14 +338,14 @@ func BenchmarkLook(b *testing.B) {
 		"sparse": "near=r:1", "dense": "max=10 team=red team=blue near=s:100000 near=r:1 region=eu region=us",
 	} {
 		b.Run(what, func(b *testing.B) {
-			q, all := pool(rules).wake(name{seating.QueueKind, "q"}).core.(*Queue), make([]waits, 10_000)
+			q, all := pool(rules).wake(name{seating.QueueKind, "q"}).core.(*queue), make([]waits, 10_000)
 			for i, r := range rand.Perm(len(all)) {
 				all[i] = waits{1, 0, fmt.Sprintf(`{"r":%d,"s":%d}`, 2*r, rand.N(3000)), `{"eu":20,"us":40}`}
 			}
 			q.tickets = q.pool.ticketsOf(all)
 			for now := time.UnixMilli(0); b.Loop(); now = now.Add(time.Second) {
 				out := q.Step(now, &kernel.Input{Timer: true}, nil)
-				if len(out.Messages) > 0 || q.looked != now.UnixMilli() {
+				if len(out.Messages) > 0 || q.scannedAt != now.UnixMilli() {
 					b.Fatal("a match, or no look")
 				}
 			}

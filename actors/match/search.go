@@ -7,42 +7,43 @@ import (
 	"slices"
 )
 
-// found is a match: its tickets, and the team of each.
-type found struct {
+// candidate is a possible match: its tickets, and the team of each.
+type candidate struct {
 	tickets []*ticket
 	teams   []string
 	region  string
 }
 
-// line names the tickets that may meet at all: they are equal where they must be, and near enough to one region.
-type line struct {
+// bucket identifies the tickets that can be matched at all: they agree on Pool.Equal and are close enough to one
+// region.
+type bucket struct {
 	equal  string
 	region int
 }
 
-// search is one look at all tickets that wait. Each line is in the order of the first attribute that has to be near,
-// and a ticket is compared with its neighbours there alone, so the look costs n log n.
+// search is one scan of all waiting tickets. Each bucket is sorted by the first attribute in Pool.Near, and a ticket is
+// compared only with its neighbours there, so a scan costs O(n log n).
 type search struct {
 	*Pool
 	now     int64
-	lines   map[line][]*ticket
+	buckets map[bucket][]*ticket
 	matched map[*ticket]bool
 }
 
-// matches gives each ticket, the oldest first, the oldest that fit it.
-func (p *Pool) matches(now int64, waiting []*ticket) iter.Seq[found] {
-	s := &search{p, now, map[line][]*ticket{}, map[*ticket]bool{}}
+// matches yields a match for each ticket that has one, oldest first, preferring the oldest partners.
+func (p *Pool) matches(now int64, waiting []*ticket) iter.Seq[candidate] {
+	s := &search{p, now, map[bucket][]*ticket{}, map[*ticket]bool{}}
 	for _, t := range waiting {
 		for region := range t.pings {
-			if at := (line{t.equal, region}); s.reaches(t, region) {
-				s.lines[at] = append(s.lines[at], t)
+			if at := (bucket{t.equal, region}); s.reaches(t, region) {
+				s.buckets[at] = append(s.buckets[at], t)
 			}
 		}
 	}
-	for _, l := range s.lines {
+	for _, l := range s.buckets {
 		slices.SortFunc(l, byValue)
 	}
-	return func(yield func(found) bool) {
+	return func(yield func(candidate) bool) {
 		for _, t := range waiting {
 			if m, ok := s.matchOf(t); ok && !yield(m) {
 				return
@@ -60,18 +61,19 @@ func byValue(a, b *ticket) int {
 
 func byAge(a, b *ticket) int { return cmp.Compare(a.Ticket.Id, b.Ticket.Id) }
 
-// waited is how far the limits of a ticket have widened, from 0 to 1.
-func (s *search) waited(t *ticket) float64 {
+// widening returns how far a ticket's limits have widened, from 0 to 1.
+func (s *search) widening(t *ticket) float64 {
 	return min(1, max(0, float64(s.now-int64(t.Ticket.Since))/float64(s.WidenMs)))
 }
 
-// reaches goes by the ticket's own time: nobody gets a bad line because another has waited.
+// reaches reports whether a ticket accepts a region. It uses the ticket's own waiting time, so that nobody gets a bad
+// connection because another player has waited.
 func (s *search) reaches(t *ticket, region int) bool {
-	return t.pings[region] <= s.Ping.at(s.waited(t))
+	return t.pings[region] <= s.Ping.at(s.widening(t))
 }
 
-// matchOf finds a match around a ticket, in the region that is nearest to it of those that have one.
-func (s *search) matchOf(t *ticket) (best found, ok bool) {
+// matchOf finds a match for a ticket, in the closest region that has one.
+func (s *search) matchOf(t *ticket) (best candidate, ok bool) {
 	if s.matched[t] {
 		return best, false
 	}
@@ -80,7 +82,7 @@ func (s *search) matchOf(t *ticket) (best found, ok bool) {
 		if ms >= ping || !s.reaches(t, region) {
 			continue
 		}
-		if m, full := s.fill(t, s.around(t, s.lines[line{t.equal, region}])); full {
+		if m, full := s.fillMatch(t, s.neighbours(t, s.buckets[bucket{t.equal, region}])); full {
 			if best, ok, ping = m, true, ms; len(s.Regions) > 0 {
 				best.region = s.Regions[region]
 			}
@@ -92,18 +94,18 @@ func (s *search) matchOf(t *ticket) (best found, ok bool) {
 	return best, ok
 }
 
-// around are neighbours of a ticket that are near enough to it, the oldest first.
-func (s *search) around(t *ticket, l []*ticket) (near []*ticket) {
+// neighbours returns the tickets next to t in a bucket that are near enough to it, oldest first.
+func (s *search) neighbours(t *ticket, l []*ticket) (near []*ticket) {
 	at, _ := slices.BinarySearchFunc(l, t, byValue)
-	waited := s.waited(t)
+	waited := s.widening(t)
 	for _, way := range [...]int{-1, 1} {
 		for i, left := at+way, 2*s.Max+16; 0 <= i && i < len(l) && left > 0; i += way {
 			if s.matched[l[i]] {
 				continue
 			}
-			apart := s.apart(t, l[i], waited)
+			apart := s.firstMismatch(t, l[i], waited)
 			if left--; apart == 0 {
-				break // and so are all behind it
+				break // all further tickets are too far as well
 			} else if apart < 0 {
 				near = append(near, l[i])
 			}
@@ -113,8 +115,8 @@ func (s *search) around(t *ticket, l []*ticket) (near []*ticket) {
 	return near
 }
 
-// apart is the first attribute in which two tickets are too far from each other; -1: none.
-func (s *search) apart(a, b *ticket, waited float64) int {
+// firstMismatch returns the first attribute in which two tickets are too far apart, or -1.
+func (s *search) firstMismatch(a, b *ticket, waited float64) int {
 	for i, n := range s.Near {
 		if math.Abs(a.values[i]-b.values[i]) > n.Within.at(waited) {
 			return i
@@ -123,28 +125,29 @@ func (s *search) apart(a, b *ticket, waited float64) int {
 	return -1
 }
 
-// fill adds others to a ticket while they fit, and reports whether that is enough. Its limits count for all of them.
-func (s *search) fill(t *ticket, others []*ticket) (found, bool) {
-	waited := s.waited(t)
-	least := int(math.Ceil(s.Min.at(waited)))
-	if t.size()+players(others) < least {
-		return found{}, false
+// fillMatch adds other tickets to t while they fit, and reports whether the match is large enough. The limits of t
+// apply to all of them.
+func (s *search) fillMatch(t *ticket, others []*ticket) (candidate, bool) {
+	waited := s.widening(t)
+	minimum := int(math.Ceil(s.Min.at(waited)))
+	if t.size()+players(others) < minimum {
+		return candidate{}, false
 	}
 	chosen, n := []*ticket{t}, t.size()
 	for _, o := range others {
-		far := func(c *ticket) bool { return s.apart(c, o, waited) >= 0 }
+		far := func(c *ticket) bool { return s.firstMismatch(c, o, waited) >= 0 }
 		if n+o.size() > s.Max || slices.ContainsFunc(chosen, far) {
 			continue
 		}
-		if more := append(chosen, o); o.size() == 1 || s.split(more, 0) != nil {
+		if more := append(chosen, o); o.size() == 1 || s.assignTeams(more, 0) != nil {
 			chosen, n = more, n+o.size()
 		}
 	}
-	if n < least {
-		return found{}, false
+	if n < minimum {
+		return candidate{}, false
 	}
-	teams := s.split(chosen, least/s.teams())
-	return found{tickets: chosen, teams: teams}, teams != nil
+	teams := s.assignTeams(chosen, minimum/s.teams())
+	return candidate{tickets: chosen, teams: teams}, teams != nil
 }
 
 func players(tickets []*ticket) (n int) {
@@ -154,9 +157,9 @@ func players(tickets []*ticket) (n int) {
 	return n
 }
 
-// split puts each ticket into a team so that each team has at least some players; nil: it has found no way. Teams are
-// as even as they come when the largest ticket goes first, or else filled one after the other.
-func (s *search) split(tickets []*ticket, least int) []string {
+// assignTeams gives each ticket a team so that no team is below the minimum, or returns nil. It places the
+// largest tickets first, and tries balanced teams before filling one team after another.
+func (s *search) assignTeams(tickets []*ticket, minimum int) []string {
 	order := make([]int, len(tickets))
 	for i := range order {
 		order[i] = i
@@ -175,7 +178,7 @@ func (s *search) split(tickets []*ticket, least int) []string {
 			sizes[team] += tickets[i].size()
 			teams[i], placed = s.team(team), placed+1
 		}
-		if placed == len(tickets) && slices.Min(sizes) >= least {
+		if placed == len(tickets) && slices.Min(sizes) >= minimum {
 			return teams
 		}
 	}

@@ -13,9 +13,12 @@ import (
 	"muster/clients/wire"
 )
 
-// Seats knows where a user sits and waits. It is in the user's shard, and has a row for each lobby and each pool that
-// holds something for the user, and no other.
-type Seats struct {
+// seatsActor is the durable actor that enforces a user's limit of seats and tickets in each exclusive group. It has one
+// row for each lobby or pool that holds something for the user, and nothing in memory.
+//
+// It grants a request only if the group has room, or if the request is a switch. It releases the old seat only after
+// the new one is taken, so a failed switch loses nothing.
+type seatsActor struct {
 	kernel.IdleTimer
 	user string
 }
@@ -24,10 +27,10 @@ type Seats struct {
 // Output.Effects is a *Effects.
 var UserSeats = &kernel.Kind{
 	Name: seating.SeatsKind, Messages: []proto.Message{&seating.Message{}},
-	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &Seats{user: user} },
+	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &seatsActor{user: user} },
 }
 
-// holdRow is by the id of a lobby, which has a colon, or the name of a pool, which has none.
+// holdRow returns the row for a lobby's ID, which contains a colon, or for a pool's name, which does not.
 func holdRow(holder string) core.Row { return core.Row{Kind: 'h', ID: holder} }
 
 type hold struct {
@@ -35,9 +38,9 @@ type hold struct {
 	holder string
 }
 
-func (h hold) switching() bool { return h.Switch && h.Stage == seating.Holding_CLAIMED }
+func (h hold) switching() bool { return h.Switch && h.Stage == seating.Holding_REQUESTED }
 
-// holdsOf are those of a user, the oldest first.
+// holdsOf returns a user's holds, oldest first.
 func holdsOf(rows core.Rows) (all []hold) {
 	rows.Each(holdRow(""), holdRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
 		h := hold{&seating.Holding{}, at.ID}
@@ -49,11 +52,11 @@ func holdsOf(rows core.Rows) (all []hold) {
 	return all
 }
 
-// Holds reports that a user has a seat or a ticket, or is about to.
+// Holds reports whether a user has or has requested a seat or a ticket.
 func Holds(rows core.Rows) bool { return len(holdsOf(rows)) > 0 }
 
-// Mine is where a user sits and waits, the oldest first.
-func Mine(rows core.Rows) *wire.LobbyMineReply {
+// listHolds returns a user's seats and tickets, oldest first.
+func listHolds(rows core.Rows) *wire.LobbyMineReply {
 	mine := &wire.LobbyMineReply{}
 	for _, h := range holdsOf(rows) {
 		switch {
@@ -68,30 +71,30 @@ func Mine(rows core.Rows) *wire.LobbyMineReply {
 }
 
 // Step implements kernel.Actor.
-func (u *Seats) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
+func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
 	u.Touch(now, in)
 	m, _ := in.Message.(*seating.Message)
-	s, said := &seatsStep{user: u.user, all: holdsOf(rows), out: &out}, hold{m.GetHold(), in.From}
+	s, update := &seatsStep{user: u.user, all: holdsOf(rows), out: &out}, hold{m.GetHold(), in.From}
 	out.Effects = &s.effects
 	switch {
 	case in.Command != nil:
-		out.Wait = len(taken(s.all)) < len(s.all) // what is only granted here may have been answered there
-		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: Mine(rows)}}
+		out.Wait = len(taken(s.all)) < len(s.all) // the join for a granted hold may already have been answered
+		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: listHolds(rows)}}
 	case m.GetErased():
-		s.erase()
-	case said.Holding == nil:
-	case said.Stage == seating.Holding_CLAIMED:
-		s.claim(said)
-	case said.Stage == seating.Holding_TAKEN:
-		s.take(said)
+		s.eraseUser()
+	case update.Holding == nil:
+	case update.Stage == seating.Holding_REQUESTED:
+		s.handleRequested(update)
+	case update.Stage == seating.Holding_TAKEN:
+		s.handleTaken(update)
 	default:
-		s.free(said)
+		s.handleFreed(update)
 	}
-	s.tellParties()
+	s.updateParties()
 	return out
 }
 
-// seatsStep is one input under way.
+// seatsStep is a seats actor while it handles one input.
 type seatsStep struct {
 	user    string
 	all     []hold
@@ -99,8 +102,8 @@ type seatsStep struct {
 	effects Effects
 }
 
-// rivals are the other holds that count against the limit of one.
-func (s *seatsStep) rivals(h hold) []hold {
+// competitors returns the other holds that count against the same limit as h.
+func (s *seatsStep) competitors(h hold) []hold {
 	return slices.DeleteFunc(slices.Clone(s.all), func(o hold) bool {
 		return o.holder == h.holder || o.Group != h.Group || (o.Ticket == nil) != (h.Ticket == nil)
 	})
@@ -110,76 +113,77 @@ func taken(holds []hold) []hold {
 	return slices.DeleteFunc(slices.Clone(holds), func(h hold) bool { return h.Stage != seating.Holding_TAKEN })
 }
 
-// stored is the hold that a tell is about, unless that is gone.
-func (s *seatsStep) stored(said hold) (hold, bool) {
-	i := slices.IndexFunc(s.all, func(h hold) bool { return h.holder == said.holder && h.Number == said.Number })
+// findHold returns the stored hold that a message refers to, unless it is gone.
+func (s *seatsStep) findHold(update hold) (hold, bool) {
+	i := slices.IndexFunc(s.all, func(h hold) bool { return h.holder == update.holder && h.Number == update.Number })
 	if i < 0 {
 		return hold{}, false
 	}
 	return s.all[i], true
 }
 
-func (s *seatsStep) claim(h hold) {
-	switch rivals := s.rivals(h); {
-	case len(rivals) >= int(h.Most) && !h.Switch:
-		s.tell(h, &seating.Verdict{What: seating.Verdict_ELSEWHERE, Holder: rivals[0].holder})
-	case len(rivals)-len(taken(rivals)) >= int(h.Most):
-		s.tell(h, &seating.Verdict{What: seating.Verdict_BUSY})
+func (s *seatsStep) handleRequested(h hold) {
+	switch rivals := s.competitors(h); {
+	case len(rivals) >= int(h.Max) && !h.Switch:
+		s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_ELSEWHERE, Holder: rivals[0].holder})
+	case len(rivals)-len(taken(rivals)) >= int(h.Max):
+		s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_BUSY})
 	default:
 		h.Holding = proto.CloneOf(h.Holding)
 		if len(s.all) > 0 {
 			h.Order = s.all[len(s.all)-1].Order + 1
 		}
-		s.put(h)
-		s.tell(h, &seating.Verdict{What: seating.Verdict_GRANTED})
+		s.storeHold(h)
+		s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_GRANTED})
 	}
 }
 
-// take notes that a hold is for good, or what has become of a ticket. Only now does another one go for it.
-func (s *seatsStep) take(said hold) {
-	h, known := s.stored(said)
+// handleTaken confirms a hold, or updates a ticket. Only now is the hold that it replaces released.
+func (s *seatsStep) handleTaken(update hold) {
+	h, known := s.findHold(update)
 	if !known {
 		return
 	}
 	if h.switching() {
-		// those that are to replace one will see to that themselves
-		rivals := slices.DeleteFunc(s.rivals(h), hold.switching)
+		// Other pending switches release a hold themselves.
+		rivals := slices.DeleteFunc(s.competitors(h), hold.switching)
 		old := taken(rivals)
-		for _, o := range old[:min(len(old), max(0, len(rivals)+1-int(h.Most)))] {
-			s.release(o, seating.Verdict_REPLACED)
+		for _, o := range old[:min(len(old), max(0, len(rivals)+1-int(h.Max)))] {
+			s.releaseHold(o, seating.Verdict_REPLACED)
 		}
 	}
-	h.Stage, h.Ticket = seating.Holding_TAKEN, said.Ticket
-	s.put(h)
-	s.push(said.Ticket)
-	s.check(h)
+	h.Stage, h.Ticket = seating.Holding_TAKEN, update.Ticket
+	s.storeHold(h)
+	s.publishTicket(update.Ticket)
+	s.checkLimit(h)
 }
 
-// check counts what must never be. The lobbies of a group may differ in what they allow: the most generous one counts.
-func (s *seatsStep) check(h hold) {
-	all := append(taken(s.rivals(h)), h)
-	if !slices.ContainsFunc(all, func(o hold) bool { return len(all) <= int(o.Most) }) {
+// checkLimit counts a violation of the group's limit. If the lobbies of a group have different limits, the highest
+// applies.
+func (s *seatsStep) checkLimit(h hold) {
+	all := append(taken(s.competitors(h)), h)
+	if !slices.ContainsFunc(all, func(o hold) bool { return len(all) <= int(o.Max) }) {
 		s.effects.GroupViolations++
 	}
 }
 
-func (s *seatsStep) free(said hold) {
-	if h, known := s.stored(said); known {
-		s.drop(h)
+func (s *seatsStep) handleFreed(update hold) {
+	if h, known := s.findHold(update); known {
+		s.deleteHold(h)
 	}
-	s.push(said.Ticket)
+	s.publishTicket(update.Ticket)
 	for _, h := range s.all {
-		if h.Ticket.GetParty() == said.holder {
-			s.tell(h, &seating.Verdict{What: seating.Verdict_LEFT})
+		if h.Ticket.GetParty() == update.holder {
+			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT})
 		}
 	}
 }
 
-// partyGroup is that of the lobbies which wait for a member as long as its game does.
+// partyGroup is the group of lobbies that keep a member's seat for as long as the member is in a game.
 const partyGroup = "party"
 
-// tellParties ends a step: it tells them whether the user has a seat in another group.
-func (s *seatsStep) tellParties() {
+// updateParties notifies the user's parties of whether the user has a seat in another group.
+func (s *seatsStep) updateParties() {
 	seats := slices.DeleteFunc(taken(s.all), func(h hold) bool { return h.Ticket != nil })
 	plays, news := slices.ContainsFunc(seats, func(h hold) bool { return h.Group != partyGroup }), seating.Verdict_RESTS
 	if plays {
@@ -188,39 +192,39 @@ func (s *seatsStep) tellParties() {
 	for _, h := range seats {
 		if h.Group == partyGroup && h.Plays != plays {
 			h.Plays = plays
-			s.put(h)
-			s.tell(h, &seating.Verdict{What: news})
+			s.storeHold(h)
+			s.sendVerdict(h, &seating.Verdict{What: news})
 		}
 	}
 }
 
-// erase forgets a user. Its lobbies are told by its list of conversations, with the other rooms.
-func (s *seatsStep) erase() {
+// eraseUser deletes all holds and ends the user's tickets. Lobbies learn of the erasure like any other room.
+func (s *seatsStep) eraseUser() {
 	for _, h := range slices.Clone(s.all) {
-		if s.drop(h); h.Ticket != nil {
-			s.tell(h, &seating.Verdict{What: seating.Verdict_LEFT})
+		if s.deleteHold(h); h.Ticket != nil {
+			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT})
 		}
 	}
 }
 
-func (s *seatsStep) release(h hold, why seating.Verdict_What) {
-	s.drop(h)
-	s.tell(h, &seating.Verdict{What: why})
+func (s *seatsStep) releaseHold(h hold, why seating.Verdict_What) {
+	s.deleteHold(h)
+	s.sendVerdict(h, &seating.Verdict{What: why})
 }
 
-func (s *seatsStep) put(h hold) {
-	if _, known := s.stored(h); !known {
+func (s *seatsStep) storeHold(h hold) {
+	if _, known := s.findHold(h); !known {
 		s.all = append(s.all, h)
 	}
 	s.out.Writes = append(s.out.Writes, core.Put{Row: holdRow(h.holder), Value: h.Holding})
 }
 
-func (s *seatsStep) drop(h hold) {
+func (s *seatsStep) deleteHold(h hold) {
 	s.all = slices.DeleteFunc(s.all, func(o hold) bool { return o.holder == h.holder })
 	s.out.Writes = append(s.out.Writes, core.Put{Row: holdRow(h.holder)})
 }
 
-func (s *seatsStep) tell(h hold, v *seating.Verdict) {
+func (s *seatsStep) sendVerdict(h hold, v *seating.Verdict) {
 	kind := seating.LobbyKind
 	if h.Ticket != nil {
 		kind = seating.QueueKind
@@ -229,8 +233,8 @@ func (s *seatsStep) tell(h hold, v *seating.Verdict) {
 	s.out.Send(kind, h.holder, &seating.Message{What: &seating.Message_Verdict{Verdict: v}})
 }
 
-// push tells the user's sessions of a ticket, unless that has never waited.
-func (s *seatsStep) push(t *wire.Ticket) {
+// publishTicket sends a ticket to the user's sessions, unless it never entered the queue.
+func (s *seatsStep) publishTicket(t *wire.Ticket) {
 	if t.GetState() != "" {
 		s.out.Publishes = []kernel.Publish{{Users: []string{s.user}, Push: &wire.Push{Ticket: t}}}
 	}

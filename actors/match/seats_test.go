@@ -52,7 +52,8 @@ func TestSeveralSeatsInAGroup(t *testing.T) {
 	w.want(t, core.Elsewhere, "", "case:x", `{"room.add":{"users":["agent"]}}`)
 	w.want(t, core.OK, "agent", "case:x", switches)
 	w.wantSeats(t, "case:z", "c1") // the oldest
-	if mine := Mine(w.rowsOf("agent")).Seats; len(mine) != 2 || mine[0].Room != "case:y" || mine[1].Room != "case:x" {
+	if mine := listHolds(w.rowsOf("agent")).Seats; len(mine) != 2 || mine[0].Room != "case:y" ||
+		mine[1].Room != "case:x" {
 		t.Errorf("the agent sits in %v", mine)
 	}
 }
@@ -206,7 +207,7 @@ func TestSeatsOverTheLimitAreCounted(t *testing.T) {
 		}
 	}
 	if w.want(t, core.OK, "ann", "game:b", switches); counted != 1 {
-		t.Errorf("Ann sits in %v, which is counted %d times", Mine(w.rowsOf("ann")), counted)
+		t.Errorf("Ann sits in %v, which is counted %d times", listHolds(w.rowsOf("ann")), counted)
 	}
 }
 

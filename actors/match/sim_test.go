@@ -133,8 +133,8 @@ func (s *sim) act() {
 		pick(s, s.all).kill()
 	case what < 38:
 		s.tick(pick(s, []time.Duration{100, 100, 300, 1000, 1000, 11_000}) * time.Millisecond)
-	case len(s.lines) > 0:
-		s.carry(s.rnd.IntN(len(s.lines)))
+	case len(s.buckets) > 0:
+		s.carry(s.rnd.IntN(len(s.buckets)))
 	}
 }
 
@@ -144,7 +144,7 @@ func (s *sim) rest() {
 	clear(s.left)
 	for _, user := range simUsers {
 		var thinks []string
-		mine := Mine(s.rowsOf(user))
+		mine := listHolds(s.rowsOf(user))
 		for _, seat := range mine.Seats {
 			thinks = append(thinks, seat.Room)
 		}
@@ -237,9 +237,9 @@ var defects = []injected.Bug{
 	defect("old seat released too early", "seats", "a switch leaves a seat",
 		func(a *actor, in *kernel.Input, out *kernel.Output) {
 			s, h := &seatsStep{all: holdsOf(a.rows), out: out}, hold{asSeating(in.Message).GetHold(), in.From}
-			if h.GetSwitch() && h.Ticket == nil && h.Most == 1 {
-				for _, old := range taken(s.rivals(h)) {
-					s.release(old, seating.Verdict_REPLACED)
+			if h.GetSwitch() && h.Ticket == nil && h.Max == 1 {
+				for _, old := range taken(s.competitors(h)) {
+					s.releaseHold(old, seating.Verdict_REPLACED)
 				}
 			}
 		}),
@@ -264,7 +264,7 @@ var defects = []injected.Bug{
 				out.Writes = slices.DeleteFunc(out.Writes, func(p core.Put) bool {
 					return p.Kind != 0 && p.Value != nil
 				})
-				out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: &a.core.(*Queue).head})
+				out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: &a.core.(*queue).head})
 			}
 		}),
 }

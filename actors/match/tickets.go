@@ -12,14 +12,14 @@ import (
 	"muster/clients/wire"
 )
 
-// States of a ticket. It has none until all its users' sides have granted it.
+// The states of a ticket. It has none until the seats actors of all its users have granted it.
 const (
 	waiting = "waiting"
 	matched = "matched"
 	ended   = "ended"
 )
 
-// Why it has ended.
+// The reasons for the end of a ticket.
 const (
 	joined   = "joined"
 	left     = "left"
@@ -32,29 +32,29 @@ const (
 const (
 	maxTickets = 20_000
 	maxPending = 1024
-	usualTTL   = 300_000 // ms
+	defaultTTL = 300_000 // ms
 )
 
-// join makes a ticket for the caller, or its party. The answer waits until it is granted.
-func (s *step) join(m *wire.QueueJoin) kernel.Reply {
-	if r, known := s.refused[s.in.User]; known && s.in.Resumed {
+// handleJoin creates a ticket for the caller or their party. The reply waits until the ticket is granted.
+func (s *step) handleJoin(m *wire.QueueJoin) kernel.Reply {
+	if r, known := s.rejections[s.in.User]; known && s.in.Resumed {
 		return r
 	}
 	t := s.byUser[s.in.User]
 	if t == nil || m.Party != t.Ticket.Party {
-		if s.in.Resumed { // two that wait would replace each other for ever
+		if s.in.Resumed { // otherwise two waiting commands could replace each other forever
 			return kernel.Reject(core.Busy, "the ticket ended before it entered the queue")
 		}
-		if r := s.add(m); !r.OK() {
+		if r := s.createTicket(m); !r.OK() {
 			return r
 		}
 		t = s.byUser[s.in.User]
 	}
 	s.out.Wait = t.Ticket.State == ""
-	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown(t)}}}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: publicTicket(t)}}}
 }
 
-func (s *step) add(m *wire.QueueJoin) kernel.Reply {
+func (s *step) createTicket(m *wire.QueueJoin) kernel.Reply {
 	users := kernel.EnvOf[seating.Party](s.in).With(s.in.User)
 	all, badAttributes := s.pool.attributesOf(users, m.Attributes, s.in.Backend)
 	pings, badRegions := s.pool.regionsOf(m.Regions)
@@ -70,7 +70,7 @@ func (s *step) add(m *wire.QueueJoin) kernel.Reply {
 	}
 	t := &ticket{Entry: Entry{Ticket: &wire.Ticket{
 		Pool: s.name, Party: m.Party, Attributes: all.String(), Regions: pings.String(),
-		Since: uint64(s.now), Until: uint64(s.now) + cmp.Or(m.TtlMs, usualTTL),
+		Since: uint64(s.now), Until: uint64(s.now) + cmp.Or(m.TtlMs, defaultTTL),
 	}}}
 	for _, u := range users {
 		if s.byUser[u.User] != nil && !m.Switch {
@@ -80,19 +80,19 @@ func (s *step) add(m *wire.QueueJoin) kernel.Reply {
 	}
 	for _, user := range t.Ticket.Users {
 		if old := s.byUser[user]; old != nil {
-			s.withdraw(old, replaced)
+			s.withdrawTicket(old, replaced)
 		}
 	}
-	t.Ticket.Id, t.Awaited, t.traits = s.number(), slices.Clone(t.Ticket.Users), s.pool.traitsOf(t.Ticket)
-	s.hold(t)
-	s.refused.Clear(t.Ticket.Users)
-	s.put(t)
-	s.tell(t, &seating.Holding{Group: s.pool.Group, Most: 1, Switch: m.Switch})
+	t.Ticket.Id, t.Awaited, t.traits = s.nextNumber(), slices.Clone(t.Ticket.Users), s.pool.traitsOf(t.Ticket)
+	s.index(t)
+	s.rejections.Clear(t.Ticket.Users)
+	s.storeTicket(t)
+	s.sendHolding(t, &seating.Holding{Group: s.pool.Group, Max: 1, Switch: m.Switch})
 	return kernel.Reply{}
 }
 
-// verdict takes what a user's side says of a ticket.
-func (s *step) verdict(v *seating.Verdict) {
+// applyVerdict applies the decision of a user's seats actor about a ticket.
+func (s *step) applyVerdict(v *seating.Verdict) {
 	t := s.byUser[s.in.From]
 	if t == nil || t.Ticket.Id != v.Number {
 		return
@@ -105,93 +105,96 @@ func (s *step) verdict(v *seating.Verdict) {
 		t.Awaited = slices.DeleteFunc(t.Awaited, func(user string) bool { return user == s.in.From })
 		if len(t.Awaited) == 0 {
 			s.pending--
-			s.become(t, waiting)
+			s.setState(t, waiting)
 		} else {
-			s.put(t)
+			s.storeTicket(t)
 		}
 	case seating.Verdict_REPLACED:
-		s.withdraw(t, replaced)
+		s.withdrawTicket(t, replaced)
 	case seating.Verdict_LEFT:
-		if t.Ticket.State != matched { // else a lobby that has queued as one is on its way to the match
-			s.withdraw(t, left)
+		if t.Ticket.State != matched { // a matched party is leaving its lobby for the match
+			s.withdrawTicket(t, left)
 		}
 	default:
-		s.refused.Record(t.Ticket.Users, s.in.From, "pool", v)
-		s.end(t, failed)
+		s.rejections.Record(t.Ticket.Users, s.in.From, "pool", v)
+		s.endTicket(t, failed)
 	}
 }
 
-func (s *step) leave() kernel.Reply {
+func (s *step) handleLeave() kernel.Reply {
 	switch t := s.byUser[s.in.User]; {
 	case t == nil:
 	case t.Ticket.State == matched:
-		s.withdraw(t, declined)
+		s.withdrawTicket(t, declined)
 	default:
-		s.withdraw(t, left)
+		s.withdrawTicket(t, left)
 	}
 	return kernel.Reply{}
 }
 
-// expire ends a ticket whose time is over. The lobby of a match has a time of its own, and so has a matcher's claim.
-func (s *step) expire(t *ticket) {
+// expireTicket ends a ticket whose time is over. A match or a lease has its own timeout instead.
+func (s *step) expireTicket(t *ticket) {
 	late := t.Ticket.State == "" && s.now >= int64(t.Ticket.Since)+seating.PendingMs
-	if late || t.free(s.now) && s.now >= int64(t.Ticket.Until) {
-		s.end(t, expired)
+	if late || t.matchable(s.now) && s.now >= int64(t.Ticket.Until) {
+		s.endTicket(t, expired)
 	}
 }
 
-// withdraw ends a ticket, and tells the lobby that may be waiting for it.
-func (s *step) withdraw(t *ticket, reason string) {
+// withdrawTicket ends a ticket, and notifies the lobby that may be waiting for its players.
+func (s *step) withdrawTicket(t *ticket, reason string) {
 	if room := t.Ticket.Room; room != "" {
 		s.byRoom[room] = slices.DeleteFunc(s.byRoom[room], func(o *ticket) bool { return o == t })
 		news := &seating.MatchNews{What: seating.MatchNews_BROKEN, Out: t.Ticket.Users}
 		s.out.Send(seating.LobbyKind, room, &seating.Message{What: &seating.Message_MatchNews{MatchNews: news}})
 	}
-	s.end(t, reason)
+	s.endTicket(t, reason)
 }
 
-func (s *step) end(t *ticket, reason string) {
-	i, _ := s.place(t.Ticket.Id)
+func (s *step) endTicket(t *ticket, reason string) {
+	i, _ := s.findTicket(t.Ticket.Id)
 	s.tickets = slices.Delete(s.tickets, i, i+1)
 	for _, user := range t.Ticket.Users {
 		delete(s.byUser, user)
 	}
 	if t.Ticket.State != "" {
 		t.Ticket.State, t.Ticket.Reason = ended, reason
-		s.report(t)
+		s.reportTicket(t)
 	} else {
 		s.pending--
 	}
 	s.out.Writes = append(s.out.Writes, core.Put{Row: ticketRow(t.Ticket.Id)})
-	s.tell(t, &seating.Holding{Stage: seating.Holding_FREED})
+	s.sendHolding(t, &seating.Holding{Stage: seating.Holding_FREED})
 }
 
-// become stores another state of a ticket, and tells its users.
-func (s *step) become(t *ticket, state string) {
+// setState stores a ticket's new state and notifies its users.
+func (s *step) setState(t *ticket, state string) {
 	if t.Ticket.State = state; state == waiting {
-		s.hurry()
+		s.scheduleScan()
 	}
-	s.put(t)
-	s.report(t)
-	s.tell(t, &seating.Holding{Stage: seating.Holding_TAKEN})
+	s.storeTicket(t)
+	s.reportTicket(t)
+	s.sendHolding(t, &seating.Holding{Stage: seating.Holding_TAKEN})
 }
 
-func (s *step) put(t *ticket) {
+func (s *step) storeTicket(t *ticket) {
 	s.out.Writes = append(s.out.Writes, core.Put{Row: ticketRow(t.Ticket.Id), Value: &t.Entry})
 }
 
-// report tells the application, and the operator's metrics.
-func (s *step) report(t *ticket) { s.effects.Tickets = append(s.effects.Tickets, shown(t)) }
+// reportTicket records a change for the backend's events and for the metrics.
+func (s *step) reportTicket(t *ticket) {
+	s.effects.Tickets = append(s.effects.Tickets, publicTicket(t))
+}
 
-func (s *step) tell(t *ticket, h *seating.Holding) {
-	h.Number, h.Ticket = t.Ticket.Id, shown(t)
+func (s *step) sendHolding(t *ticket, h *seating.Holding) {
+	h.Number, h.Ticket = t.Ticket.Id, publicTicket(t)
 	for _, user := range t.Ticket.Users {
 		s.out.Send(seating.SeatsKind, user, &seating.Message{What: &seating.Message_Hold{Hold: h}})
 	}
 }
 
-// shown is a ticket as its users see it: without what their tokens say, or a lobby that may not be there yet.
-func shown(t *ticket) *wire.Ticket {
+// publicTicket returns a ticket as its users see it: without the attributes from their tokens, and without a lobby that
+// may not exist yet.
+func publicTicket(t *ticket) *wire.Ticket {
 	m := proto.CloneOf(t.Ticket)
 	if m.Attributes, m.Regions = "", ""; m.State == waiting {
 		m.Room, m.Region, m.Type = "", "", ""

@@ -22,14 +22,14 @@ import (
 // world is lobbies, queues and the seats of users as their shards run them: what one tells another arrives once and in
 // order, but whenever the test says.
 type world struct {
-	now    time.Time
-	kinds  map[string]*wire.RoomSettings
-	pools  map[string]*Pool
-	actors map[name]*actor
-	all    []*actor
-	lines  []*tells
-	tokens map[string]string         // attributes, by user
-	pushed map[string][]*wire.Ticket // by user
+	now     time.Time
+	kinds   map[string]*wire.RoomSettings
+	pools   map[string]*Pool
+	actors  map[name]*actor
+	all     []*actor
+	buckets []*tells
+	tokens  map[string]string         // attributes, by user
+	pushed  map[string][]*wire.Ticket // by user
 
 	here  func(user string) bool // in any lobby; nil: not known
 	bug   func(a *actor, in *kernel.Input, out *kernel.Output)
@@ -177,27 +177,27 @@ func (w *world) post(from, to name, told proto.Message) {
 	if !slices.Contains([]string{seating.LobbyKind, seating.SeatsKind, seating.QueueKind}, to.kind) {
 		return
 	}
-	i := slices.IndexFunc(w.lines, func(l *tells) bool { return l.from == from && l.to == to })
+	i := slices.IndexFunc(w.buckets, func(l *tells) bool { return l.from == from && l.to == to })
 	if i < 0 {
-		i, w.lines = len(w.lines), append(w.lines, &tells{from: from, to: to})
+		i, w.buckets = len(w.buckets), append(w.buckets, &tells{from: from, to: to})
 	}
-	w.lines[i].told = append(w.lines[i].told, proto.CloneOf(told))
+	w.buckets[i].told = append(w.buckets[i].told, proto.CloneOf(told))
 }
 
 // carry delivers the first tell of a line.
 func (w *world) carry(i int) {
-	l := w.lines[i]
+	l := w.buckets[i]
 	told := l.told[0]
 	if l.told = l.told[1:]; len(l.told) == 0 {
-		w.lines = slices.Delete(w.lines, i, i+1)
+		w.buckets = slices.Delete(w.buckets, i, i+1)
 	}
 	w.step(l.to, &call{in: kernel.Input{From: l.from.id, Message: told}})
 }
 
 func (w *world) settle() {
-	for n := 0; len(w.lines) > 0; n++ {
+	for n := 0; len(w.buckets) > 0; n++ {
 		if n > 10_000 {
-			panic(fmt.Sprint("actors tell each other for ever: ", w.lines[0].from, w.lines[0].to))
+			panic(fmt.Sprint("actors tell each other for ever: ", w.buckets[0].from, w.buckets[0].to))
 		}
 		w.carry(0)
 	}

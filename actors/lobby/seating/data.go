@@ -10,20 +10,21 @@ import (
 	"muster/clients/wire"
 )
 
-// maxData is how much all members keep together, so that a snapshot is one frame and a step one proposal.
+// maxData bounds the seat data of all members together, so that a snapshot fits one frame and a step one proposal.
 const maxData = 128 << 10
 
-// Self is what a user keeps with its seat for itself.
-func (l *Lobby) Self(user string) string { return l.seats[user].GetSelf() }
+// PrivateData returns the seat data that only the user sees.
+func (l *Lobby) PrivateData(user string) string { return l.seats[user].GetSelf() }
 
-// Patched is a user's data as patches would leave them, or why they cannot. Without patches it is nil.
-func (s *Step) Patched(user string, by *wire.MemberData) (*wire.MemberData, kernel.Reply) {
+// PatchData returns a user's seat data with patches applied, without storing it. It returns nil if there are no
+// patches.
+func (s *Step) PatchData(user string, by *wire.MemberData) (*wire.MemberData, kernel.Reply) {
 	if by == nil {
 		return nil, kernel.Reply{}
 	}
 	seat := s.seats[user]
-	public, err1 := merge(seat.GetShown().GetPublic(), by.Public)
-	self, err2 := merge(seat.GetSelf(), by.Self)
+	public, err1 := mergePatch(seat.GetShown().GetPublic(), by.Public)
+	self, err2 := mergePatch(seat.GetSelf(), by.Self)
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, kernel.Reject(core.BadRequest, "data: %v", err)
 	}
@@ -42,7 +43,7 @@ func (s *Step) Patched(user string, by *wire.MemberData) (*wire.MemberData, kern
 	return &wire.MemberData{Public: public, Self: self}, kernel.Reply{}
 }
 
-func merge(object, patch string) (string, error) {
+func mergePatch(object, patch string) (string, error) {
 	if patch == "" {
 		return object, nil
 	}
@@ -50,16 +51,16 @@ func merge(object, patch string) (string, error) {
 	return string(merged), err
 }
 
-// Keep stores what Patched has returned with a user's seat. Nobody is told of its own part.
-func (s *Step) Keep(user string, data *wire.MemberData) {
+// SetData stores the result of PatchData with a user's seat. A change of only the private part is not logged.
+func (s *Step) SetData(user string, data *wire.MemberData) {
 	seat := s.seats[user]
 	if data == nil || seat == nil {
 		return
 	}
 	if data.Public != seat.Shown.Public {
-		s.touch(user, "")
+		s.markChanged(user, "")
 	} else if data.Self != seat.Self {
-		s.untold = append(s.untold, core.Put{Row: seatRow(user), Value: seat})
+		s.unloggedWrites = append(s.unloggedWrites, core.Put{Row: seatRow(user), Value: seat})
 	}
 	seat.Shown.Public, seat.Self = data.Public, data.Self
 }

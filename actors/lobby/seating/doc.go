@@ -1,19 +1,18 @@
-// Package seating is the pure core of a lobby: who has which seat, and what happens next. It has no I/O, clock,
-// goroutine, lock, log or randomness.
+// Package seating is the state machine of a lobby's seats: who has which seat, who owns the lobby, and which phase it
+// is in. It does no I/O and knows nothing about rooms. A Step changes seats and records which ones, and package lobby
+// turns that into memberships and one log entry. The tests are in package lobby.
 //
-// A lobby is a room that lasts, and takes members, log and document from package chat. This package knows nothing of
-// them: a Step changes seats and notes which, and the room makes memberships and one entry of that.
+// # Reading order
 //
-// # Files
-//
-//	lobby.go, lobby.proto  a lobby, its steps, and what is stored
-//	seats.go, types.go     seats are given and freed; teams and spectators
-//	join.go, data.go       who gets in; what members keep with their seats
-//	passes.go              invites, and the waiting line
-//	finding.go             its code, and its row in the list
-//	claim.go, claim.proto  seats in an exclusive group
-//	match.go               where a party went; who is awaited in a match
-//	life.go, life.proto    what a lobby is shown of the world; outages, and when it has to be awake
-//	grace.go, owner.go     members who are disconnected; who owns the lobby
-//	ready.go, launch.go    ready check and countdown; the game and its server
+//	lobby.go, lobby.proto          a lobby, one step, and its rows
+//	seats.go, seattypes.go         giving and freeing seats; teams and spectators
+//	join.go, data.go               who may join; seat data
+//	passes.go                      invites and the waitlist
+//	listing.go                     the code and the listing
+//	lifecycle.go, lifecycle.proto  outages, deadlines, and when a lobby must stay in memory
+//	grace.go, owner.go             disconnected members; the owner
+//	ready.go, launch.go            the ready check and countdown; the game and its server
+//	messages.proto                 messages between lobbies, queues and seats actors
+//	group.go, rejections.go        seats in an exclusive group
+//	party.go, match.go             users who join together; the players of a match
 package seating

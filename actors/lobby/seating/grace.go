@@ -8,52 +8,52 @@ import (
 // Disconnected is the state of a member's seat while no session of its user is in the lobby.
 const Disconnected = "disconnected"
 
-// Times of grace, in ms.
+// Grace periods, in ms.
 const (
-	unseenLoss     = 2000   // a shorter one is not shown
-	failoverGrace  = 10_000 // that a new leader gives everybody
-	usualGrace     = 30_000
-	usualGameGrace = 120_000
-	usualUnready   = 10_000
+	hiddenAbsence    = 2000   // members do not see a shorter absence
+	failoverGrace    = 10_000 // the time that a new leader gives everyone to reconnect
+	defaultGrace     = 30_000
+	defaultGameGrace = 120_000
+	defaultUnready   = 10_000
 )
 
-// spot notes whether a member is there. A loss is shown by attend, when it has lasted.
-func (s *Step) spot(user string) {
+// trackPresence records whether a member is connected. applyAbsence shows an absence once it has lasted.
+func (s *Step) trackPresence(user string) {
 	switch seat := s.seats[user]; {
-	case !s.Member(user) || s.World.Here == nil:
-		delete(s.losses, user)
+	case !s.IsMember(user) || s.World.Here == nil:
+		delete(s.absentSince, user)
 	case s.World.Here(user):
-		delete(s.losses, user)
+		delete(s.absentSince, user)
 		if seat.Shown.State == Disconnected {
 			seat.Shown.State, seat.Shown.Until, seat.Lost = Taken, 0, 0
-			s.touch(user, "")
+			s.markChanged(user, "")
 		}
-	case seat.Shown.State == Taken && s.losses[user] == 0:
-		s.lose(user, s.Now)
+	case seat.Shown.State == Taken && s.absentSince[user] == 0:
+		s.markAbsent(user, s.Now)
 	}
 }
 
-func (s *Step) lose(user string, at int64) {
-	if s.losses == nil {
-		s.losses = map[string]int64{}
+func (s *Step) markAbsent(user string, at int64) {
+	if s.absentSince == nil {
+		s.absentSince = map[string]int64{}
 	}
-	s.losses[user] = at
+	s.absentSince[user] = at
 }
 
-// inDoubt is false for a member who was there, and is.
-func (s *Step) inDoubt(user string, seat *Seat) bool {
-	return seat.Shown.State != Taken || s.losses[user] != 0 || s.World.Here != nil && !s.World.Here(user)
+// mayBeAbsent is false for a member who was connected and still is.
+func (s *Step) mayBeAbsent(user string, seat *Seat) bool {
+	return seat.Shown.State != Taken || s.absentSince[user] != 0 || s.World.Here != nil && !s.World.Here(user)
 }
 
-// attend does what is due for a member who is away. Due frees its seat.
-func (s *Step) attend(user string) {
-	s.spot(user)
+// applyAbsence applies the timeouts of an absent member, except the one that frees their seat (see Expire).
+func (s *Step) applyAbsence(user string) {
+	s.trackPresence(user)
 	seat := s.seats[user]
-	if lost := s.losses[user]; lost != 0 && lost+unseenLoss <= s.Now {
-		delete(s.losses, user)
+	if lost := s.absentSince[user]; lost != 0 && lost+hiddenAbsence <= s.Now {
+		delete(s.absentSince, user)
 		seat.Shown.State, seat.Shown.Until, seat.Lost = Disconnected, uint64(s.graceEnd(seat, lost)), lost
-		s.headDirty = true // which says that this time is of this term
-		s.touch(user, "")
+		s.headDirty = true // records that this deadline belongs to the current term
+		s.markChanged(user, "")
 	}
 	if seat.Shown.State != Disconnected {
 		return
@@ -62,49 +62,51 @@ func (s *Step) attend(user string) {
 		s.unready(user)
 	}
 	if until := int64(seat.Shown.Until); until != 0 && until <= s.Now && s.shown().Cause == ServerGone {
-		s.Free(user, ServerGone)
+		s.FreeSeat(user, ServerGone)
 	}
 }
 
-// Away are the members who are disconnected, by their numbers.
-func (l *Lobby) Away() []string {
+// DisconnectedUsers returns the disconnected members, ordered by seat number.
+func (l *Lobby) DisconnectedUsers() []string {
 	return l.usersWith(func(_ string, seat *Seat) bool { return seat.Shown.State == Disconnected })
 }
 
-// grace is how long a seat is kept in this phase.
+// grace returns how long a disconnected member keeps their seat in the current phase.
 func (s *Step) grace() int64 {
 	if s.Running() {
-		return setting(s.Settings.GameGraceMs, usualGameGrace)
+		return msOrDefault(s.Settings.GameGraceMs, defaultGameGrace)
 	}
-	return setting(s.Settings.GraceMs, usualGrace)
+	return msOrDefault(s.Settings.GraceMs, defaultGrace)
 }
 
-// graceEnd is when a grace ends that begins at a time; 0: never. A party waits while its member has a seat in a game.
+// graceEnd returns the end of a grace period that starts at a given time, or 0 if it never ends. A party waits as long
+// as its member has a seat in a game.
 func (s *Step) graceEnd(seat *Seat, from int64) int64 {
-	if seat.Claim.GetPlays() {
+	if seat.Reservation.GetPlays() {
 		return 0
 	}
-	return after(from, s.grace())
+	return endOf(from, s.grace())
 }
 
-// plays notes whether a member of a party has a seat in a game. When it has no longer, its grace begins anew.
-func (s *Step) plays(user string, on bool) {
+// setInGame records whether a party's member has a seat in a game. When they lose it, their grace period restarts.
+func (s *Step) setInGame(user string, on bool) {
 	seat := s.seats[user]
-	if seat.Claim.Plays = on; seat.Shown.State != Disconnected {
-		s.untold = append(s.untold, core.Put{Row: seatRow(user), Value: seat})
+	if seat.Reservation.Plays = on; seat.Shown.State != Disconnected {
+		s.unloggedWrites = append(s.unloggedWrites, core.Put{Row: seatRow(user), Value: seat})
 		return
 	}
 	seat.Shown.Until = uint64(s.graceEnd(seat, s.Now))
-	s.touch(user, "")
+	s.markChanged(user, "")
 }
 
 func (s *Step) unreadyAt(seat *Seat) int64 {
-	return seat.Lost + setting(s.Settings.UnreadyMs, usualUnready)
+	return seat.Lost + msOrDefault(s.Settings.UnreadyMs, defaultUnready)
 }
 
-// regrace gives those who are away the grace of a game that begins, or at most that of the lobby after one.
-func (s *Step) regrace() {
-	for _, user := range s.Away() {
+// updateGraces gives disconnected members the longer grace period when a game starts, and at most the lobby's when it
+// ends.
+func (s *Step) updateGraces() {
+	for _, user := range s.DisconnectedUsers() {
 		seat := s.seats[user]
 		until := s.graceEnd(seat, seat.Lost)
 		if !s.Running() && until != 0 {
@@ -112,7 +114,7 @@ func (s *Step) regrace() {
 		}
 		if seat.Shown.Until != uint64(until) {
 			seat.Shown.Until = uint64(until)
-			s.touch(user, "")
+			s.markChanged(user, "")
 		}
 	}
 }

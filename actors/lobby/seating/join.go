@@ -8,47 +8,47 @@ import (
 	"muster/clients/wire"
 )
 
-// Locked reports that nobody gets a seat by joining.
-func (s *Step) Locked() bool { return s.Settings.GetLocked() }
+// locked reports whether the lobby rejects new joins.
+func (s *Step) locked() bool { return s.Settings.GetLocked() }
 
-// Expects reports that a user may know of the lobby: it has a seat, an invite or a place in line.
+// Expects reports whether a user has a seat, an invite or a place on the waitlist, and so may know of the lobby.
 func (l *Lobby) Expects(user string) bool {
-	return l.seats[user] != nil || l.invites.of[user] != nil || l.line.of[user] != nil
+	return l.seats[user] != nil || l.invites.of[user] != nil || l.waitlist.of[user] != nil
 }
 
-// Inside calls f for all whom the lobby expects, in any order.
-func (l *Lobby) Inside(f func(user string)) {
+// EachExpected calls f for each user whom the lobby expects, in any order.
+func (l *Lobby) EachExpected(f func(user string)) {
 	for user := range l.seats {
 		f(user)
 	}
-	for _, p := range []passes{l.invites, l.line} {
+	for _, p := range []passes{l.invites, l.waitlist} {
 		for user := range p.of {
 			f(user)
 		}
 	}
 }
 
-// Wish is the seat that somebody who joins is to have, or why it may have none. The application is bound neither by
-// a lock nor by who chooses a type, and need name no build.
-func (s *Step) Wish(user string, m *wire.RoomJoin, application bool) (Want, kernel.Reply) {
+// ChooseSeat returns the seat that a joining user should get, or the rejection. The backend can ignore the lock, assign
+// any type and omit the build.
+func (s *Step) ChooseSeat(user string, m *wire.RoomJoin, backend bool) (Want, kernel.Reply) {
 	build, given := s.Settings.GetBuild(), s.invites.of[user].GetType()
-	switch shut := s.Shut(Want{user, cmp.Or(given, m.Type)}); {
-	case build != "" && build != m.Build && !(application && m.Build == ""):
+	switch shut := s.CheckBackfill(Want{user, cmp.Or(given, m.Type)}); {
+	case build != "" && build != m.Build && !(backend && m.Build == ""):
 		return Want{}, kernel.Reject(core.WrongBuild, "the lobby requires the build %s", build)
 	case s.seats[user] != nil:
 		return Want{User: user}, kernel.Reply{}
-	case application:
-	case s.Locked():
+	case backend:
+	case s.locked():
 		return Want{}, kernel.Reject(core.Locked, "the lobby is locked")
 	case !shut.OK():
 		return Want{}, shut
-	case given == "" && s.Assigned(m.Type):
-		return Want{}, NotChosen(m.Type)
+	case given == "" && s.IsAssigned(m.Type):
+		return Want{}, RejectAssignedType(m.Type)
 	}
 	return Want{user, cmp.Or(given, m.Type)}, kernel.Reply{}
 }
 
-// NotChosen refuses a type that is Assigned.
-func NotChosen(seatType string) kernel.Reply {
+// RejectAssignedType is the reply to a user who chooses a type for which IsAssigned is true.
+func RejectAssignedType(seatType string) kernel.Reply {
 	return kernel.Reject(core.Denied, "only moderators can assign seats of the type %s", seatType)
 }

@@ -18,124 +18,124 @@ const (
 	nowhere = "none"
 )
 
-// Times of a launch, in ms.
+// Durations of a launch, in ms.
 const (
-	usualLaunch = 30_000
-	usualLease  = 30_000
-	askAgain    = 2000
-	tokenLasts  = 60_000
+	defaultLaunch = 30_000
+	defaultLease  = 30_000
+	hookRetry     = 2000
+	tokenLifetime = 60_000
 )
 
-// Launch names the game that is being launched or played; "": there is none.
+// Launch returns the ID of the game that is being launched or played, or "".
 func (l *Lobby) Launch() string { return l.head.Life.GetShown().GetLaunch() }
 
-// Hooked reports that this game's server is that of the webhook.
-func (l *Lobby) Hooked() bool { return l.head.Life.GetServer() == onHook }
+// UsesHook reports whether the current game's server comes from the launch webhook.
+func (l *Lobby) UsesHook() bool { return l.head.Life.GetServer() == onHook }
 
 // launch hands the lobby to a game server.
 func (s *Step) launch() {
-	life, usual := s.life(), nowhere
+	life, fallback := s.life(), nowhere
 	if s.World.Hook {
-		usual = onHook
+		fallback = onHook
 	}
-	life.Server, life.Launches, s.askAt = cmp.Or(s.Settings.Server, usual), life.Launches+1, s.Now
+	life.Server, life.Launches, s.callHookAt = cmp.Or(s.Settings.Server, fallback), life.Launches+1, s.Now
 	id := sha256.Sum256(fmt.Append(nil, s.World.Name, " ", s.Now, " ", life.Launches))
 	life.Shown.Launch = hex.EncodeToString(id[:16])
-	s.regrace()
+	s.updateGraces()
 	switch {
 	case life.Server == nowhere:
-		s.play(started)
+		s.startGame(started)
 	case life.Server == onHook && !s.World.Hook:
-		s.gather(failed)
+		s.returnToOpen(failed)
 	default:
-		s.enter(wire.PhaseAllocating, started, setting(s.Settings.LaunchMs, usualLaunch))
+		s.enterPhase(wire.PhaseAllocating, started, msOrDefault(s.Settings.LaunchMs, defaultLaunch))
 	}
 }
 
-// Turn is what has become of a launch in one step.
-type Turn struct {
-	Begun              bool   // its game
-	Over               string // the launch, …
-	Failed, ServerGone bool   // … and why
+// LaunchChange is what happened to a launch in one step.
+type LaunchChange struct {
+	Started            bool   // the game has started
+	Ended              string // the ID of the launch that has ended
+	Failed, ServerGone bool   // why it ended
 }
 
-// Turn is that of this step.
-func (s *Step) Turn() Turn { return s.turn }
+// LaunchChange returns what happened to the launch in this step.
+func (s *Step) LaunchChange() LaunchChange { return s.launchChange }
 
-func (s *Step) play(cause string) {
-	s.turn.Begun = true
-	s.enter(wire.PhaseInGame, cause, wire.NoEnd)
+func (s *Step) startGame(cause string) {
+	s.launchChange.Started = true
+	s.enterPhase(wire.PhaseInGame, cause, wire.NoEnd)
 }
 
-// gather opens the lobby again. If there has been no game, those who were ready for it still are.
-func (s *Step) gather(cause string) {
+// returnToOpen ends a launch or a ready check. If no game was played, the members stay ready.
+func (s *Step) returnToOpen(cause string) {
 	life, was := s.life(), s.Running()
-	if life.Held = s.Phase() != wire.PhaseInGame; !life.Held {
+	if life.Held = s.phase() != wire.PhaseInGame; !life.Held {
 		s.unreadyAll()
 	}
 	shown := life.Shown
-	s.turn = Turn{Over: shown.Launch, Failed: cause == failed, ServerGone: cause == ServerGone}
+	s.launchChange = LaunchChange{Ended: shown.Launch, Failed: cause == failed, ServerGone: cause == ServerGone}
 	life.Server, shown.Launch, shown.Address, shown.Data, shown.Backfill = "", "", "", "", 0
-	s.enter(wire.PhaseOpen, cause, wire.NoEnd)
+	s.enterPhase(wire.PhaseOpen, cause, wire.NoEnd)
 	if was {
-		s.regrace()
+		s.updateGraces()
 	}
 }
 
-// Asks reports that the webhook is to be asked now. It is again and again, until its server has said something.
-func (s *Step) Asks() bool {
-	if at := s.nextAsk(); at == 0 || at > s.Now {
+// ShouldCallHook reports whether to call the launch webhook now. The call is repeated until the game server responds.
+func (s *Step) ShouldCallHook() bool {
+	if at := s.nextHookCall(); at == 0 || at > s.Now {
 		return false
 	}
-	s.askAt = s.Now + askAgain
+	s.callHookAt = s.Now + hookRetry
 	return true
 }
 
-func (s *Step) nextAsk() int64 {
-	if !s.Hooked() || s.Phase() != wire.PhaseAllocating {
+func (s *Step) nextHookCall() int64 {
+	if !s.UsesHook() || s.phase() != wire.PhaseAllocating {
 		return 0
 	}
-	return s.askAt
+	return s.callHookAt
 }
 
-// Renew notes a request of the game server.
-func (s *Step) Renew() { s.leased = s.Now }
+// RenewLease records a request from the game server.
+func (s *Step) RenewLease() { s.leased = s.Now }
 
 func (s *Step) leaseEnds() int64 {
-	if !s.Hooked() || s.Phase() != wire.PhaseInGame || s.leased == 0 {
+	if !s.UsesHook() || s.phase() != wire.PhaseInGame || s.leased == 0 {
 		return 0
 	}
-	return s.leased + setting(s.Settings.LeaseMs, usualLease)
+	return s.leased + msOrDefault(s.Settings.LeaseMs, defaultLease)
 }
 
-func (s *Step) serverDeadline() int64 { return core.Earlier(s.nextAsk(), s.leaseEnds()) }
+func (s *Step) serverDeadline() int64 { return core.Earlier(s.nextHookCall(), s.leaseEnds()) }
 
-// Serve does what the game server says.
-func (s *Step) Serve(m *wire.LobbyServer) kernel.Reply {
+// ApplyServerUpdate applies a lobby.server command.
+func (s *Step) ApplyServerUpdate(m *wire.LobbyServer) kernel.Reply {
 	shown := s.shown()
 	switch {
 	case !s.Running() || m.Launch != "" && m.Launch != shown.Launch:
 		return kernel.Reject(core.Ended, "the launch has ended")
-	case m.End && s.Phase() == wire.PhaseInGame:
-		s.gather(gameOver)
+	case m.End && s.phase() == wire.PhaseInGame:
+		s.returnToOpen(gameOver)
 		return kernel.Reply{}
 	case m.End:
-		s.gather(failed)
+		s.returnToOpen(failed)
 		return kernel.Reply{}
 	}
-	s.leased, s.askAt = s.Now, 0
+	s.leased, s.callHookAt = s.Now, 0
 	shown.Address, shown.Data = cmp.Or(m.Address, shown.Address), cmp.Or(m.Data, shown.Data)
 	if m.Backfill != nil {
 		shown.Backfill = *m.Backfill
 	}
-	if s.Phase() == wire.PhaseAllocating && (shown.Address != "" || !s.Hooked()) {
-		s.play(attached)
+	if s.phase() == wire.PhaseAllocating && (shown.Address != "" || !s.UsesHook()) {
+		s.startGame(attached)
 	}
 	return kernel.Reply{}
 }
 
-// Shut refuses some who come together, unless a running game takes all of them who have no seat yet.
-func (s *Step) Shut(wants ...Want) kernel.Reply {
+// CheckBackfill rejects users who join together unless a running game accepts all of those who have no seat yet.
+func (s *Step) CheckBackfill(wants ...Want) kernel.Reply {
 	n := 0
 	for _, w := range wants {
 		if s.seats[w.User] == nil && w.Type != wire.Spectator {
@@ -148,21 +148,21 @@ func (s *Step) Shut(wants ...Want) kernel.Reply {
 	return kernel.Reply{}
 }
 
-// backfill counts a seat that is given.
-func (s *Step) backfill(seatType string) {
+// useBackfill counts a new seat against the number of players that the game still accepts.
+func (s *Step) useBackfill(seatType string) {
 	if shown := s.shown(); seatType != wire.Spectator && shown.Backfill > 0 {
 		shown.Backfill--
 	}
 }
 
-// Token is what a member's join token is to say.
+// Token returns the contents of a member's join token.
 func (s *Step) Token(user string) (*wire.JoinToken, kernel.Reply) {
-	if s.Phase() != wire.PhaseInGame {
-		return nil, s.wrongPhase()
+	if s.phase() != wire.PhaseInGame {
+		return nil, s.rejectPhase()
 	}
 	seat := s.seats[user].GetShown()
 	return &wire.JoinToken{
-		ExpiresAt: uint64(s.Now+tokenLasts) / 1000 * 1000, Launch: s.Launch(), Address: s.shown().Address,
+		ExpiresAt: uint64(s.Now+tokenLifetime) / 1000 * 1000, Launch: s.Launch(), Address: s.shown().Address,
 		User: user, Seat: seat.GetNumber(), Type: seat.GetType(),
 	}, kernel.Reply{}
 }

@@ -10,12 +10,12 @@ import (
 	"muster/clients/wire"
 )
 
-// Kinds of rows, among those of the room.
+// Key prefixes of a lobby's rows, which are stored among those of its room.
 const (
-	OfHead   = 'l'
-	OfSeat   = 't' // by user
-	OfInvite = 'i' // by user
-	OfPlace  = 'w' // by user
+	OfHead     = 'l'
+	OfSeat     = 't' // by user
+	OfInvite   = 'i' // by user
+	OfWaitlist = 'w' // by user
 )
 
 // The names of the kinds of actor that exchange a Message about seats and tickets.
@@ -28,18 +28,22 @@ const (
 func headRow() core.Row            { return core.Row{Kind: OfHead} }
 func seatRow(user string) core.Row { return core.Row{Kind: OfSeat, ID: user} }
 
-// Lobby is a lobby while it is in use. It is not safe for concurrent use.
+// Lobby holds all of a lobby's seats, invites and waitlist in memory. It is not safe for concurrent use.
+//
+// A user has at most one seat. Seat numbers increase and are never reused. Reserved and pending seats count against the
+// capacity like taken ones, so no type is ever over capacity. After Flush, the rows equal the state in memory, except
+// for the volatile part.
 type Lobby struct {
-	head    Head
-	seats   map[string]*Seat // all, by user
-	invites passes
-	line    passes
-	lately
+	head     Head
+	seats    map[string]*Seat // all, by user
+	invites  passes
+	waitlist passes
+	volatile
 }
 
-// Restore makes a lobby from its rows; without any it is a new one.
+// Restore reads a lobby from its rows. Without rows, it returns a new one.
 func Restore(rows core.Rows) *Lobby {
-	l := &Lobby{seats: map[string]*Seat{}, invites: passes{kind: OfInvite}, line: passes{kind: OfPlace}}
+	l := &Lobby{seats: map[string]*Seat{}, invites: passes{kind: OfInvite}, waitlist: passes{kind: OfWaitlist}}
 	if !rows.Get(headRow(), &l.head) {
 		return l
 	}
@@ -49,29 +53,32 @@ func Restore(rows core.Rows) *Lobby {
 		return true
 	})
 	l.invites.restore(rows)
-	l.line.restore(rows)
+	l.waitlist.restore(rows)
 	return l
 }
 
-// Step is one input under way.
+// Step is a Lobby while it handles one input.
+//
+// A method that returns a rejection has changed nothing. Other methods record which seats they change. The room must
+// call Settle, log those seats with Describe, and store the result of Flush, all in the same proposal.
 type Step struct {
 	*Lobby
 	Now      int64 // Unix ms
 	Settings *wire.LobbySettings
 	World    World
-	Claims
-	News []News // for the application
+	GroupChanges
+	GuestChanges []GuestChange // for the backend
 
-	changed   []string          // users whose seats have changed, in that order
-	reasons   map[string]string // for all of them; why, if they have none any more
-	moved     []string          // those of them who have another type
-	untold    []core.Put        // what has changed besides, and stands in no entry
-	headDirty bool
-	turn      Turn
+	changed        []string          // the users whose seats have changed, in that order
+	reasons        map[string]string // has all of them; the value is the reason if the seat is gone
+	moved          []string          // those of them whose type has changed
+	unloggedWrites []core.Put        // other changes, which no entry describes
+	headDirty      bool
+	launchChange   LaunchChange
 }
 
-// touch notes that a user's seat has changed.
-func (s *Step) touch(user, reason string) {
+// markChanged records that a user's seat has changed.
+func (s *Step) markChanged(user, reason string) {
 	if _, noted := s.reasons[user]; !noted {
 		s.changed = append(s.changed, user)
 	}
@@ -81,17 +88,17 @@ func (s *Step) touch(user, reason string) {
 	s.reasons[user] = reason
 }
 
-// Changed are the users whose seats have changed since Flush.
+// Changed returns the users whose seats have changed since the last Flush.
 func (s *Step) Changed() []string { return s.changed }
 
-// Describe adds a user's seat to what an entry says of it, or why it has none any more.
+// Describe adds a user's seat to their change in an entry, or the reason why the seat is gone.
 func (s *Step) Describe(c *wire.MemberChange) {
 	c.Seat, c.Reason = proto.CloneOf(s.seats[c.User].GetShown()), s.reasons[c.User]
 }
 
-// Flush returns the rows that have changed, and the status if members have to be told of it.
+// Flush returns the rows that have changed, and the lobby's status if that has changed.
 func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
-	puts, s.untold, s.moved = s.untold, nil, nil
+	puts, s.unloggedWrites, s.moved = s.unloggedWrites, nil, nil
 	for _, user := range s.changed {
 		put := core.Put{Row: seatRow(user)}
 		if seat := s.seats[user]; seat != nil {
@@ -109,15 +116,15 @@ func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
 	return puts, status
 }
 
-// status is how the lobby stands, without its seats.
+// status returns the lobby as members see it, without its seats.
 func (s *Step) status() *wire.Lobby {
 	status := &wire.Lobby{Code: s.shownCode(), Capacity: uint32(s.capacity())}
-	s.travels(status)
+	s.describeOrigin(status)
 	proto.Merge(status, s.shown())
 	return status
 }
 
-// Snapshot is the lobby with all its seats, by their numbers.
+// Snapshot returns the status with all seats, ordered by number.
 func (s *Step) Snapshot() *wire.Lobby {
 	all := s.status()
 	for user, seat := range s.seats {
@@ -128,10 +135,11 @@ func (s *Step) Snapshot() *wire.Lobby {
 	return all
 }
 
-// users are all who have a seat, by its number.
+// users returns all users with a seat, ordered by seat number.
 func (l *Lobby) users() []string { return l.usersWith(func(string, *Seat) bool { return true }) }
 
-// usersWith are some of them. What each join does in a large lobby must not sort all.
+// usersWith returns the matching users, ordered by seat number. It filters before it sorts, because every join in a
+// large lobby calls it.
 func (l *Lobby) usersWith(is func(user string, seat *Seat) bool) (all []string) {
 	for user, seat := range l.seats {
 		if is(user, seat) {
@@ -142,29 +150,29 @@ func (l *Lobby) usersWith(is func(user string, seat *Seat) bool) (all []string) 
 	return all
 }
 
-// Deadline is when Due has something to do, in Unix ms; 0: never.
+// Deadline returns the earliest stored deadline, in Unix ms, or 0.
 func (s *Step) Deadline() int64 {
-	at := s.lifeDeadline()
+	at := s.lifecycleDeadline()
 	for _, seat := range s.seats {
 		at = core.Earlier(at, int64(seat.Shown.Until))
 	}
-	return core.Earlier(at, core.Earlier(s.invites.deadline(), s.line.deadline()))
+	return core.Earlier(at, core.Earlier(s.invites.deadline(), s.waitlist.deadline()))
 }
 
-// Due does all that has waited for this time.
-func (s *Step) Due() {
-	s.expire(&s.invites)
-	s.expire(&s.line)
+// Expire frees the seats, invites and waitlist places whose time is over.
+func (s *Step) Expire() {
+	s.expirePasses(&s.invites)
+	s.expirePasses(&s.waitlist)
 	over := func(_ string, seat *Seat) bool { return seat.Shown.Until != 0 && int64(seat.Shown.Until) <= s.Now }
 	for _, user := range s.usersWith(over) {
-		s.Free(user, Timeout)
+		s.FreeSeat(user, Timeout)
 	}
 }
 
-// End removes all rows.
+// End frees all seats and returns the writes that delete the lobby's rows.
 func (s *Step) End() []core.Put {
-	for _, user := range slices.Concat(s.users(), s.invites.users(), s.line.users()) {
-		s.Free(user, "")
+	for _, user := range slices.Concat(s.users(), s.invites.users(), s.waitlist.users()) {
+		s.FreeSeat(user, "")
 	}
 	puts, _ := s.Flush()
 	return append(puts, core.Put{Row: headRow()})

@@ -7,12 +7,14 @@ import (
 	"muster/clients/wire"
 )
 
-// Went notes where a party has gone.
-func (s *Step) Went(room string) { s.head.Went, s.head.WentAt, s.headDirty = room, uint64(s.Now), true }
+// SetDestination records which lobby a party has joined.
+func (s *Step) SetDestination(room string) {
+	s.head.Went, s.head.WentAt, s.headDirty = room, uint64(s.Now), true
+}
 
-// Fits says why a new lobby with some settings has no seats for the players of a match.
-func Fits(settings *wire.LobbySettings, players []*Player) kernel.Reply {
-	return (&Step{Lobby: &Lobby{}, Settings: settings}).place(wantsOf(players))
+// CheckFit decides whether a new lobby with the given settings can seat the players of a match.
+func CheckFit(settings *wire.LobbySettings, players []*Player) kernel.Reply {
+	return (&Step{Lobby: &Lobby{}, Settings: settings}).placeWants(wantsOf(players))
 }
 
 func wantsOf(players []*Player) (wants []Want) {
@@ -22,48 +24,48 @@ func wantsOf(players []*Player) (wants []Want) {
 	return wants
 }
 
-// Await makes a new lobby that of a match, and reserves the seats of its players.
-func (s *Step) Await(m *Match) kernel.Reply {
-	refused := s.Give(wantsOf(m.Players), Reserved, s.Now+Hold)
-	if refused.OK() {
+// ReserveMatch reserves the seats of a match's players in a new lobby.
+func (s *Step) ReserveMatch(m *Match) kernel.Reply {
+	r := s.GiveSeats(wantsOf(m.Players), Reserved, s.Now+DefaultHoldMs)
+	if r.OK() {
 		s.head.Match, s.head.Awaited = m.Shown, s.users()
 	}
-	return refused
+	return r
 }
 
-// Awaited are the players of a match until all of them have come, and Pool is where they are from.
-func (l *Lobby) Awaited() (users []string, pool string) {
+// AwaitedPlayers returns the players of a match until all have joined, and the pool that matched them.
+func (l *Lobby) AwaitedPlayers() (users []string, pool string) {
 	return l.head.Awaited, l.head.Match.GetPool()
 }
 
-// Missing are those of them who have no seat any more, and those who have not taken theirs.
-func (l *Lobby) Missing() (gone, late []string) {
+// MissingPlayers returns the awaited players who have lost their seat, and those who have not taken it yet.
+func (l *Lobby) MissingPlayers() (gone, late []string) {
 	for _, user := range l.head.Awaited {
 		if l.seats[user] == nil {
 			gone = append(gone, user)
-		} else if !l.Member(user) {
+		} else if !l.IsMember(user) {
 			late = append(late, user)
 		}
 	}
 	return gone, late
 }
 
-// Complete notes that all have come.
-func (s *Step) Complete() {
+// CompleteMatch records that all players have joined.
+func (s *Step) CompleteMatch() {
 	s.head.Match = &wire.LobbyMatch{Pool: s.head.Match.Pool, Region: s.head.Match.Region, Complete: true}
 	s.head.Awaited, s.headDirty = nil, true
 }
 
-// Decline frees the seats of players who will not come, unless it is too late for that.
-func (s *Step) Decline(users []string) {
+// DeclineMatch frees the seats of players who will not join. It does nothing once the match is complete.
+func (s *Step) DeclineMatch(users []string) {
 	for _, user := range users {
 		if slices.Contains(s.head.Awaited, user) {
-			s.Free(user, Left)
+			s.FreeSeat(user, Left)
 		}
 	}
 }
 
-// travels adds to a status where a party went, or where a match is from.
-func (s *Step) travels(status *wire.Lobby) {
+// describeOrigin adds a party's destination and a match's pool to a status.
+func (s *Step) describeOrigin(status *wire.Lobby) {
 	status.Went, status.WentAt, status.Match = s.head.Went, s.head.WentAt, s.head.Match
 }

@@ -8,43 +8,43 @@ import (
 	"muster/actors/kernel"
 )
 
-const usualOwnerGrace = 10_000 // ms
+const defaultOwnerGrace = 10_000 // ms
 
-// Term counts the owners.
+// Term returns the owner's term, which increases with each change of owner.
 func (s *Step) Term() uint64 { return s.shown().Term }
 
-// Ownerless reports that the policy lets no member be the owner.
-func (s *Step) Ownerless() bool { return s.Settings.Owner == "none" || s.Settings.Owner == "server" }
+// ownerless reports whether the policy forbids a member to be the owner.
+func (s *Step) ownerless() bool { return s.Settings.Owner == "none" || s.Settings.Owner == "server" }
 
 func (s *Step) ownerMovesAt(seat *Seat) int64 {
-	return seat.Lost + setting(s.Settings.OwnerMs, usualOwnerGrace)
+	return seat.Lost + msOrDefault(s.Settings.OwnerMs, defaultOwnerGrace)
 }
 
-// settleOwner makes the room's owner the lobby's, or finds another by the policy.
+// settleOwner confirms the room's owner as the lobby's, or chooses another one according to the policy.
 func (s *Step) settleOwner(given string) string {
 	seat := s.seats[given]
 	switch {
-	case s.Ownerless():
-		return s.crown("", "given")
-	case !s.Member(given) && s.life().Owned:
-		return s.crown(s.successor(false), Left)
-	case !s.Member(given) && s.Term() == 0 && s.Settings.Owner == "":
-		return "" // the application has made it, and has not said that a member is to have it
-	case !s.Member(given):
-		return s.crown(s.successor(false), "given")
+	case s.ownerless():
+		return s.setOwner("", "given")
+	case !s.IsMember(given) && s.life().Owned:
+		return s.setOwner(s.successor(false), Left)
+	case !s.IsMember(given) && s.Term() == 0 && s.Settings.Owner == "":
+		return "" // the backend created the lobby and set no owner policy
+	case !s.IsMember(given):
+		return s.setOwner(s.successor(false), "given")
 	case seat.Shown.State == Disconnected && s.ownerMovesAt(seat) <= s.Now:
 		if next := s.successor(true); next != "" {
-			return s.crown(next, Disconnected)
+			return s.setOwner(next, Disconnected)
 		}
 	}
-	return s.crown(given, "given")
+	return s.setOwner(given, "given")
 }
 
-// successor is who comes next: those who are connected first, then as they were named, then the oldest. "": nobody.
+// successor returns the next owner, or "". It prefers connected members, then named successors, then the oldest seat.
 func (s *Step) successor(onlyConnected bool) string {
 	all := slices.DeleteFunc(s.users(), func(user string) bool {
 		seat := s.seats[user].Shown
-		return !s.Member(user) || onlyConnected && seat.State != Taken ||
+		return !s.IsMember(user) || onlyConnected && seat.State != Taken ||
 			s.Settings.Owner == "manual" && seat.Successor == 0
 	})
 	if len(all) == 0 {
@@ -54,13 +54,13 @@ func (s *Step) successor(onlyConnected bool) string {
 		one, other := s.seats[a].Shown, s.seats[b].Shown
 		return cmp.Or(
 			cmp.Compare(min(s.seats[a].Lost, 1), min(s.seats[b].Lost, 1)),
-			cmp.Compare(one.Successor-1, other.Successor-1), // 0 becomes the last
+			cmp.Compare(one.Successor-1, other.Successor-1), // 0 wraps around, so unnamed members come last
 		)
 	})
 }
 
-// crown begins the term of an owner, or one without any, unless it is running.
-func (s *Step) crown(user, cause string) string {
+// setOwner starts a new term for an owner, or for none, unless that term is already running.
+func (s *Step) setOwner(user, cause string) string {
 	life := s.life()
 	if user == "" && !life.Owned || s.seats[user].GetShown().GetOwner() {
 		return user
@@ -68,7 +68,7 @@ func (s *Step) crown(user, cause string) string {
 	for _, other := range s.users() {
 		if seat := s.seats[other].Shown; seat.Owner || other == user {
 			seat.Owner, seat.Successor = other == user, 0
-			s.touch(other, "")
+			s.markChanged(other, "")
 		}
 	}
 	if life.Shown.Term == 0 {
@@ -76,33 +76,33 @@ func (s *Step) crown(user, cause string) string {
 	}
 	life.Owned, life.Shown.Term, life.Shown.OwnerCause = user != "", life.Shown.Term+1, cause
 	if life.Server == onOwner {
-		s.gather(ServerGone)
+		s.returnToOpen(ServerGone)
 	}
 	return user
 }
 
-// MayOwn says why a user cannot own the lobby, now or later.
-func (s *Step) MayOwn(user string) kernel.Reply {
+// CheckOwner decides whether a user can be the owner or a successor.
+func (s *Step) CheckOwner(user string) kernel.Reply {
 	switch {
-	case s.Ownerless():
+	case s.ownerless():
 		return kernel.Reject(core.Denied, "no member owns this lobby: its owner is %s", s.Settings.Owner)
-	case !s.Member(user):
+	case !s.IsMember(user):
 		return kernel.Reject(core.NotMember, "only a member can own the lobby")
 	}
 	return kernel.Reply{}
 }
 
-// Name says who comes after the owner, in the place of those who were named before.
-func (s *Step) Name(successors []string) kernel.Reply {
+// NameSuccessors replaces the list of the owner's successors.
+func (s *Step) NameSuccessors(successors []string) kernel.Reply {
 	for _, user := range successors {
-		if refused := s.MayOwn(user); !refused.OK() {
-			return refused
+		if r := s.CheckOwner(user); !r.OK() {
+			return r
 		}
 	}
 	for _, user := range s.users() {
 		if seat, place := s.seats[user].Shown, uint32(slices.Index(successors, user)+1); seat.Successor != place {
 			seat.Successor = place
-			s.touch(user, "")
+			s.markChanged(user, "")
 		}
 	}
 	return kernel.Reply{}

@@ -11,16 +11,16 @@ import (
 	"muster/actors/kernel"
 )
 
-// Times, in ms.
+// Durations, in ms.
 const (
-	Hold    = 15_000  // of a seat: for who is next in line, and if a reservation does not say
-	waitFor = 600_000 // in line, after the last word of who waits
+	DefaultHoldMs = 15_000  // of a seat for a user from the waitlist, or of a reservation without ttl_ms
+	waitlistTTL   = 600_000 // after the waiting user's last join
 )
 
-// maxPasses is the most invites of a lobby, and the most who wait.
+// maxPasses bounds a lobby's invites, and separately its waitlist.
 const maxPasses = 1000
 
-// passes are the invites of a lobby, or its line. They stand in no entry and in no snapshot.
+// passes holds a lobby's invites, or its waitlist. Neither appears in entries or snapshots.
 type passes struct {
 	kind byte // of their rows
 	of   map[string]*Pass
@@ -43,7 +43,7 @@ func (p *passes) restore(rows core.Rows) {
 	})
 }
 
-// users are all who have one, the first in line first.
+// users returns all users with a pass, in waitlist order.
 func (p *passes) users() []string { return p.sorted(slices.Collect(maps.Keys(p.of))) }
 
 func (p *passes) sorted(users []string) []string {
@@ -53,7 +53,7 @@ func (p *passes) sorted(users []string) []string {
 	return users
 }
 
-// where is users of those whose pass fits.
+// where returns the users whose pass matches, in waitlist order.
 func (p *passes) where(fits func(*Pass) bool) (users []string) {
 	for user, pass := range p.of {
 		if fits(pass) {
@@ -70,63 +70,63 @@ func (p *passes) deadline() (at int64) {
 	return at
 }
 
-func (s *Step) keep(p *passes, user string, pass *Pass) {
+func (s *Step) storePass(p *passes, user string, pass *Pass) {
 	p.set(user, pass)
-	s.untold = append(s.untold, core.Put{Row: p.row(user), Value: pass})
-	s.News = append(s.News, News{Invite: p.kind == OfInvite, Guest: p.guest(user)})
+	s.unloggedWrites = append(s.unloggedWrites, core.Put{Row: p.row(user), Value: pass})
+	s.GuestChanges = append(s.GuestChanges, GuestChange{Invite: p.kind == OfInvite, Guest: p.guest(user)})
 }
 
-// drop ends a pass, if there is one. Without a reason that is no news: the lobby ends.
-func (s *Step) drop(p *passes, user, reason string) {
+// dropPass deletes a user's pass, if any. An empty reason means that the lobby ends, which is not reported per pass.
+func (s *Step) dropPass(p *passes, user, reason string) {
 	if p.of[user] == nil {
 		return
 	}
 	if reason != "" {
-		s.News = append(s.News, News{p.kind == OfInvite, p.guest(user), reason})
+		s.GuestChanges = append(s.GuestChanges, GuestChange{p.kind == OfInvite, p.guest(user), reason})
 	}
 	delete(p.of, user)
-	s.untold = append(s.untold, core.Put{Row: p.row(user)})
+	s.unloggedWrites = append(s.unloggedWrites, core.Put{Row: p.row(user)})
 }
 
-// News is an invite, or a place in line, that has begun, goes on, or has ended.
-type News struct {
+// GuestChange describes an invite or a waitlist place that was created, renewed or ended.
+type GuestChange struct {
 	Invite bool
 	Guest
-	Reason string // why it has ended: seated, or as of a seat
+	Reason string // why it ended: seated, or one of the reasons for losing a seat
 }
 
-// seated ends a pass that has led to a seat.
+// seated is the reason for ending a pass that has led to a seat.
 const seated = "seated"
 
-func (s *Step) expire(p *passes) {
+func (s *Step) expirePasses(p *passes) {
 	for _, user := range p.where(func(pass *Pass) bool { return pass.Until <= s.Now }) {
-		s.drop(p, user, Timeout)
+		s.dropPass(p, user, Timeout)
 	}
 }
 
-// Invite lets some different users join until a time, and with hold reserves their seats: all of them, or nobody.
+// Invite lets distinct users join until a given time. With hold, it also reserves seats: for all of them, or for none.
 func (s *Step) Invite(users []string, seatType string, until int64, hold bool) kernel.Reply {
 	more := slices.DeleteFunc(slices.Clone(users), func(user string) bool { return s.invites.of[user] != nil })
 	if len(s.invites.of)+len(more) > maxPasses {
 		return kernel.Reject(core.Limit, "a lobby can have at most %d invites", maxPasses)
 	}
-	refused := s.vacancies().known(seatType)
+	r := s.vacancies().checkType(seatType)
 	if hold {
-		refused = s.Give(Group(users, seatType), Reserved, until)
+		r = s.GiveSeats(WantsOfType(users, seatType), Reserved, until)
 	}
-	if !refused.OK() {
-		return refused
+	if !r.OK() {
+		return r
 	}
 	for _, user := range users {
-		s.keep(&s.invites, user, &Pass{Type: seatType, Until: until})
+		s.storePass(&s.invites, user, &Pass{Type: seatType, Until: until})
 	}
 	return kernel.Reply{}
 }
 
-// Wait puts somebody in line. Who waits for the same already keeps its place.
-func (s *Step) Wait(w Want) kernel.Reply {
-	had := s.line.of[w.User]
-	if had == nil && len(s.line.of) >= maxPasses {
+// JoinWaitlist adds a user to the waitlist. A user who already waits for the same type keeps their place.
+func (s *Step) JoinWaitlist(w Want) kernel.Reply {
+	had := s.waitlist.of[w.User]
+	if had == nil && len(s.waitlist.of) >= maxPasses {
 		return kernel.Reject(core.Full, "the lobby and its waitlist are full")
 	}
 	number := had.GetNumber()
@@ -134,35 +134,36 @@ func (s *Step) Wait(w Want) kernel.Reply {
 		s.head.Places++
 		number, s.headDirty = s.head.Places, true
 	}
-	s.keep(&s.line, w.User, &Pass{Type: w.Type, Until: s.Now + waitFor, Number: number})
+	s.storePass(&s.waitlist, w.User, &Pass{Type: w.Type, Until: s.Now + waitlistTTL, Number: number})
 	return kernel.Reply{}
 }
 
-// Waiting is how many are in line.
-func (l *Lobby) Waiting() int { return len(l.line.of) }
+// WaitlistLength returns the number of waiting users.
+func (l *Lobby) WaitlistLength() int { return len(l.waitlist.of) }
 
-// Place is 1 more than how many may get the seat that a user waits for before it; 0: it does not wait.
-func (l *Lobby) Place(user string) (n int) {
-	mine := l.line.of[user]
+// WaitlistPosition returns a user's position among those who compete for the same seat, starting at 1. It is 0 if the
+// user does not wait.
+func (l *Lobby) WaitlistPosition(user string) (n int) {
+	mine := l.waitlist.of[user]
 	if mine == nil {
 		return 0
 	}
-	for _, other := range l.line.of {
-		if other.Number <= mine.Number && rivals(mine.Type, other.Type) {
+	for _, other := range l.waitlist.of {
+		if other.Number <= mine.Number && compete(mine.Type, other.Type) {
 			n++
 		}
 	}
 	return n
 }
 
-// Call reserves what is free for those who wait, and returns them. So nobody who comes later gets in first.
-func (s *Step) Call() (called []string) {
-	if len(s.line.of) == 0 || s.Locked() {
+// PromoteWaitlist reserves free seats for waiting users, so that no later join overtakes them. It returns those users.
+func (s *Step) PromoteWaitlist() (called []string) {
+	if len(s.waitlist.of) == 0 || s.locked() {
 		return nil
 	}
-	v, open := s.vacancies(), s.open()
+	v, open := s.vacancies(), s.openTypes()
 	fits := func(p *Pass) bool {
-		if s.Shut(Want{Type: p.Type}).Code != core.OK {
+		if s.CheckBackfill(Want{Type: p.Type}).Code != core.OK {
 			return false
 		}
 		if p.Type != "" {
@@ -171,9 +172,9 @@ func (s *Step) Call() (called []string) {
 		_, ok := v.pick(open, 1)
 		return ok
 	}
-	for _, user := range s.line.where(fits) {
-		pass := s.line.of[user]
-		if fits(pass) && s.Give([]Want{{user, pass.Type}}, Reserved, s.Now+Hold).OK() {
+	for _, user := range s.waitlist.where(fits) {
+		pass := s.waitlist.of[user]
+		if fits(pass) && s.GiveSeats([]Want{{user, pass.Type}}, Reserved, s.Now+DefaultHoldMs).OK() {
 			called = append(called, user)
 			v.add(s.seats[user].Shown.Type, -1)
 		}
@@ -181,15 +182,15 @@ func (s *Step) Call() (called []string) {
 	return called
 }
 
-// Guest is somebody with an invite, or in line.
+// Guest is a user with an invite or a place on the waitlist.
 type Guest struct {
 	User  string `json:"user"`
 	Type  string `json:"type,omitempty"`
 	Until int64  `json:"ends_at"`
 }
 
-// Guests are all of them, the first in line first.
-func (l *Lobby) Guests() (invited, waiting []Guest) { return l.invites.guests(), l.line.guests() }
+// Guests returns the invited and the waiting users, in waitlist order.
+func (l *Lobby) Guests() (invited, waiting []Guest) { return l.invites.guests(), l.waitlist.guests() }
 
 func (p *passes) guests() (all []Guest) {
 	for _, user := range p.users() {

@@ -8,7 +8,7 @@ import (
 	"muster/clients/wire"
 )
 
-// Why a lobby is in its phase, beside Timeout.
+// The causes of a phase, in addition to Timeout.
 const (
 	started    = "started"
 	allReady   = "ready"
@@ -21,42 +21,42 @@ const (
 	ServerGone = "server_gone"
 )
 
-// Times of the phases, in ms.
+// The default durations of phases, in ms.
 const (
-	usualCheck     = 30_000
-	usualCountdown = 5000
+	defaultCheck     = 30_000
+	defaultCountdown = 5000
 )
 
-// Phase is one of those of package wire.
-func (s *Step) Phase() string { return s.shown().Phase }
+// phase returns one of the Phase constants of package wire.
+func (s *Step) phase() string { return s.shown().Phase }
 
-// Running reports that the game is being launched, or played.
+// Running reports whether a game is being launched or played.
 func (s *Step) Running() bool { return s.shown().Launch != "" }
 
-// enter begins a phase that lasts for so many ms.
-func (s *Step) enter(phase, cause string, ms int64) {
+// enterPhase starts a phase that lasts for ms milliseconds.
+func (s *Step) enterPhase(phase, cause string, ms int64) {
 	shown := s.shown()
-	shown.Phase, shown.Cause, shown.Until, shown.By = phase, cause, uint64(after(s.Now, ms)), 0
+	shown.Phase, shown.Cause, shown.Until, shown.By = phase, cause, uint64(endOf(s.Now, ms)), 0
 }
 
-func (s *Step) wrongPhase() kernel.Reply {
-	return kernel.Reject(core.Conflict, "not allowed while the lobby's phase is %s", s.Phase())
+func (s *Step) rejectPhase() kernel.Reply {
+	return kernel.Reject(core.Conflict, "not allowed while the lobby's phase is %s", s.phase())
 }
 
-// Ready notes whether a member is ready to play.
-func (s *Step) Ready(user string, ready bool) kernel.Reply {
+// SetReady sets whether a member is ready to play.
+func (s *Step) SetReady(user string, ready bool) kernel.Reply {
 	switch {
-	case !s.Plays(user):
+	case !s.isPlayer(user):
 		return kernel.Reject(core.Denied, "only players can be ready")
 	case s.Running():
-		return s.wrongPhase()
+		return s.rejectPhase()
 	}
 	if life := s.life(); life.Held {
 		life.Held, s.headDirty = false, true
 	}
 	if seat := s.seats[user].Shown; seat.Ready != ready {
 		seat.Ready = ready
-		s.touch(user, "")
+		s.markChanged(user, "")
 	}
 	return kernel.Reply{}
 }
@@ -64,7 +64,7 @@ func (s *Step) Ready(user string, ready bool) kernel.Reply {
 func (s *Step) unready(user string) {
 	if seat := s.seats[user].GetShown(); seat.GetReady() {
 		seat.Ready = false
-		s.touch(user, "")
+		s.markChanged(user, "")
 	}
 }
 
@@ -74,47 +74,49 @@ func (s *Step) unreadyAll() {
 	}
 }
 
-// Reset is for rules that have changed: nobody has agreed to these yet.
-func (s *Step) Reset() {
+// ResetReady clears the ready flags after the rules have changed, because nobody has agreed to the new ones.
+func (s *Step) ResetReady() {
 	if s.Running() {
 		return
 	}
-	if s.unreadyAll(); s.Phase() == wire.PhaseCountdown {
-		s.enter(wire.PhaseOpen, changed, wire.NoEnd)
+	if s.unreadyAll(); s.phase() == wire.PhaseCountdown {
+		s.enterPhase(wire.PhaseOpen, changed, wire.NoEnd)
 	}
 }
 
-// Start begins the ready check, which Settle ends at once if enough are. Who starts the game is ready for it.
+// Start begins the ready check. Settle ends it at once if enough players are ready. The user who starts counts as
+// ready.
 func (s *Step) Start(user string) kernel.Reply {
 	switch {
-	case s.Phase() == wire.PhaseInGame:
-		return s.wrongPhase()
-	case s.Phase() != wire.PhaseOpen:
+	case s.phase() == wire.PhaseInGame:
+		return s.rejectPhase()
+	case s.phase() != wire.PhaseOpen:
 		return kernel.Reply{}
-	case s.Short():
+	case s.belowMinimum():
 		return kernel.Reject(core.Conflict, "a seat type has fewer players than its min, or the match is incomplete")
 	}
-	if s.Plays(user) {
-		s.Ready(user, true)
+	if s.isPlayer(user) {
+		s.SetReady(user, true)
 	}
-	s.enter(wire.PhaseReady, started, setting(s.Settings.CheckMs, usualCheck))
+	s.enterPhase(wire.PhaseReady, started, msOrDefault(s.Settings.CheckMs, defaultCheck))
 	return kernel.Reply{}
 }
 
-// Cancel takes back a start, before the game has begun.
+// Cancel returns to the open phase, unless the game has started.
 func (s *Step) Cancel() kernel.Reply {
-	switch s.Phase() {
+	switch s.phase() {
 	case wire.PhaseInGame:
-		return s.wrongPhase()
+		return s.rejectPhase()
 	case wire.PhaseOpen:
 	default:
-		s.gather(cancelled)
+		s.returnToOpen(cancelled)
 	}
 	return kernel.Reply{}
 }
 
-// enough reports that the game can begin. All includes those for whom seats are kept.
-func (s *Step) enough() bool {
+// enoughReady reports whether the game can start. By default all players must be ready, including those whose seats are
+// only reserved.
+func (s *Step) enoughReady() bool {
 	players, ready := 0, 0
 	for _, seat := range s.seats {
 		if seat.Shown.Type != wire.Spectator {
@@ -124,24 +126,24 @@ func (s *Step) enough() bool {
 			ready++
 		}
 	}
-	return ready > 0 && ready >= cmp.Or(int(s.Settings.GetMinReady()), players) && !s.Short()
+	return ready > 0 && ready >= cmp.Or(int(s.Settings.GetMinReady()), players) && !s.belowMinimum()
 }
 
-// settlePhase begins the countdown when enough are ready, and ends it when they are not.
+// settlePhase starts the countdown when enough players are ready, and stops it when they no longer are.
 func (s *Step) settlePhase() {
-	byItself := s.Phase() == wire.PhaseOpen && s.Settings.Start == "ready" && !s.life().Held
+	byItself := s.phase() == wire.PhaseOpen && s.Settings.Start == "ready" && !s.life().Held
 	switch {
-	case (byItself || s.Phase() == wire.PhaseReady) && s.enough():
-		s.enter(wire.PhaseCountdown, allReady, setting(s.Settings.CountdownMs, usualCountdown))
-		s.phaseDue()
-	case s.Phase() == wire.PhaseCountdown && !s.enough():
+	case (byItself || s.phase() == wire.PhaseReady) && s.enoughReady():
+		s.enterPhase(wire.PhaseCountdown, allReady, msOrDefault(s.Settings.CountdownMs, defaultCountdown))
+		s.expirePhase()
+	case s.phase() == wire.PhaseCountdown && !s.enoughReady():
 		s.stopCountdown()
 	}
 }
 
-// stopCountdown names the first seat that this step has left unready. Who has gone is named by the entry.
+// stopCountdown blames the first seat that this step has made unready. A player who has left is named by the entry.
 func (s *Step) stopCountdown() {
-	s.enter(wire.PhaseOpen, tooFew, wire.NoEnd)
+	s.enterPhase(wire.PhaseOpen, tooFew, wire.NoEnd)
 	for _, user := range s.Changed() {
 		if seat := s.seats[user].GetShown(); seat != nil && !seat.Ready {
 			s.shown().By = seat.Number
@@ -150,17 +152,17 @@ func (s *Step) stopCountdown() {
 	}
 }
 
-// phaseDue ends a phase whose time is over.
-func (s *Step) phaseDue() {
+// expirePhase ends a phase whose time is over.
+func (s *Step) expirePhase() {
 	switch until := int64(s.shown().Until); {
 	case s.leaseEnds() != 0 && s.leaseEnds() <= s.Now:
-		s.gather(ServerGone)
+		s.returnToOpen(ServerGone)
 	case until == 0 || until > s.Now:
-	case s.Phase() == wire.PhaseReady:
-		s.enter(wire.PhaseOpen, Timeout, wire.NoEnd)
-	case s.Phase() == wire.PhaseAllocating:
-		s.gather(failed)
-	case s.enough():
+	case s.phase() == wire.PhaseReady:
+		s.enterPhase(wire.PhaseOpen, Timeout, wire.NoEnd)
+	case s.phase() == wire.PhaseAllocating:
+		s.returnToOpen(failed)
+	case s.enoughReady():
 		s.launch()
 	}
 }

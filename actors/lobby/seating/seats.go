@@ -11,10 +11,10 @@ import (
 // States of a seat.
 const (
 	Taken    = "taken"    // by a member
-	Reserved = "reserved" // for somebody who has not joined yet
+	Reserved = "reserved" // for a user who has not joined yet
 )
 
-// Why somebody has no seat any more.
+// Reasons for losing a seat.
 const (
 	Left    = "left"
 	Kicked  = "kicked"
@@ -23,21 +23,21 @@ const (
 	Revoked = "revoked"
 )
 
-// Member reports that a user's seat makes it a member of the room.
-func (l *Lobby) Member(user string) bool {
+// IsMember reports whether a user's seat makes them a member of the room.
+func (l *Lobby) IsMember(user string) bool {
 	state := l.seats[user].GetShown().GetState()
 	return state == Taken || state == Disconnected
 }
 
-// Plays reports that a user is a member, and no spectator.
-func (l *Lobby) Plays(user string) bool {
-	return l.Member(user) && l.seats[user].Shown.Type != wire.Spectator
+// isPlayer reports whether a user is a member and not a spectator.
+func (l *Lobby) isPlayer(user string) bool {
+	return l.IsMember(user) && l.seats[user].Shown.Type != wire.Spectator
 }
 
-// Members is how many seats make members.
-func (l *Lobby) Members() (n int) {
+// CountMembers returns the number of seats that make their users members.
+func (l *Lobby) CountMembers() (n int) {
 	for user := range l.seats {
-		if l.Member(user) {
+		if l.IsMember(user) {
 			n++
 		}
 	}
@@ -46,14 +46,14 @@ func (l *Lobby) Members() (n int) {
 
 func (l *Lobby) reserved(user string) bool { return l.seats[user].GetShown().GetState() == Reserved }
 
-// Want is somebody who is to have a seat.
+// Want is a request for a seat.
 type Want struct {
 	User string
-	Type string // "": any but that of spectators
+	Type string // empty for any type except spectator
 }
 
-// Group is users who want the same.
-func Group(users []string, seatType string) []Want {
+// WantsOfType returns a request for the same type for each user.
+func WantsOfType(users []string, seatType string) []Want {
 	wants := make([]Want, len(users))
 	for i, user := range users {
 		wants[i] = Want{user, seatType}
@@ -61,53 +61,53 @@ func Group(users []string, seatType string) []Want {
 	return wants
 }
 
-// Take gives the seats of members.
-func (s *Step) Take(wants []Want) kernel.Reply { return s.Give(wants, Taken, 0) }
+// TakeSeats gives seats that make the users members.
+func (s *Step) TakeSeats(wants []Want) kernel.Reply { return s.GiveSeats(wants, Taken, 0) }
 
-// Give gives seats in a state to some different users, until a time or with 0 for good: to all of them, or to nobody.
-// A seat that was reserved for one of them is used for that. Who has another one is left as it is.
-func (s *Step) Give(wants []Want, state string, until int64) kernel.Reply {
+// GiveSeats gives seats in a state to distinct users: to all of them, or to none. The seats expire at until, unless
+// that is 0. A user's reserved seat is reused, and a user with any other seat keeps it unchanged.
+func (s *Step) GiveSeats(wants []Want, state string, until int64) kernel.Reply {
 	wants = slices.DeleteFunc(slices.Clone(wants), func(w Want) bool {
 		return s.seats[w.User] != nil && !s.reserved(w.User)
 	})
 	for i, w := range wants {
 		wants[i].Type = cmp.Or(w.Type, s.seats[w.User].GetShown().GetType())
 	}
-	if refused := s.place(wants); !refused.OK() {
-		return refused
+	if r := s.placeWants(wants); !r.OK() {
+		return r
 	}
 	for _, w := range wants {
 		if s.seats[w.User] == nil {
-			s.backfill(w.Type)
+			s.useBackfill(w.Type)
 			s.head.Numbers++
 			s.seats[w.User], s.headDirty = &Seat{Shown: &wire.Seat{Number: s.head.Numbers}}, true
 		}
 		shown := s.seats[w.User].Shown
 		shown.Type, shown.State, shown.Until = w.Type, state, uint64(until)
-		if s.drop(&s.line, w.User, seated); state == Taken {
-			s.drop(&s.invites, w.User, seated)
+		if s.dropPass(&s.waitlist, w.User, seated); state == Taken {
+			s.dropPass(&s.invites, w.User, seated)
 		}
-		s.touch(w.User, "")
+		s.markChanged(w.User, "")
 	}
 	return kernel.Reply{}
 }
 
-// Free takes a user's seat away, if it has one, with its invite and its place in line.
-func (s *Step) Free(user, reason string) {
-	s.drop(&s.invites, user, reason)
-	s.drop(&s.line, user, reason)
+// FreeSeat removes a user's seat, invite and waitlist place.
+func (s *Step) FreeSeat(user, reason string) {
+	s.dropPass(&s.invites, user, reason)
+	s.dropPass(&s.waitlist, user, reason)
 	if s.seats[user] != nil {
-		s.unclaim(user)
+		s.releaseReservation(user)
 		delete(s.seats, user)
-		s.touch(user, reason)
+		s.markChanged(user, reason)
 	}
 }
 
-// Revoke ends what lets a user in who has not come yet; false: there was nothing.
+// Revoke ends a user's reservation or invite, and reports whether they had one.
 func (s *Step) Revoke(user string) bool {
 	had := s.reserved(user) || s.invites.of[user] != nil
 	if had {
-		s.Free(user, Revoked)
+		s.FreeSeat(user, Revoked)
 	}
 	return had
 }

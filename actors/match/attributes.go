@@ -11,12 +11,12 @@ import (
 	"muster/clients/wire"
 )
 
-// attributes are texts and numbers by name. Edges have checked their JSON.
+// attributes are strings and numbers by name. Edge nodes have validated their JSON.
 type attributes map[string]any
 
-func parse(text string) attributes {
+func parseAttributes(text string) attributes {
 	all := attributes{}
-	_ = json.Unmarshal([]byte(text), &all) // absent: there are none
+	_ = json.Unmarshal([]byte(text), &all) // an empty text has no attributes
 	return all
 }
 
@@ -24,20 +24,20 @@ func (a attributes) String() string {
 	if len(a) == 0 {
 		return ""
 	}
-	text, _ := json.Marshal(a) // it was JSON
+	text, _ := json.Marshal(a) // cannot fail, because it was decoded from JSON
 	return string(text)
 }
 
-// attributesOf are those of a new ticket. The application's count before those of tokens, and these before what the
-// client says, which counts only where the pool lets it.
+// attributesOf returns the attributes of a new ticket. The backend's values override those in tokens, which override
+// the client's. A client can set only the attributes that the pool allows.
 func (p *Pool) attributesOf(users []seating.Companion, given string, backend bool) (attributes, error) {
-	all, said := ofAll(users), parse(given)
-	for _, name := range slices.Sorted(maps.Keys(said)) {
+	all, requested := combineAttributes(users), parseAttributes(given)
+	for _, name := range slices.Sorted(maps.Keys(requested)) {
 		switch {
 		case !backend && !slices.Contains(p.Client, name):
 			return nil, fmt.Errorf("attributes: a client cannot set %.64q in this pool", name)
 		case backend || all[name] == nil:
-			all[name] = said[name]
+			all[name] = requested[name]
 		}
 	}
 	for _, name := range p.attributes() {
@@ -53,11 +53,12 @@ func (p *Pool) attributesOf(users []seating.Companion, given string, backend boo
 	return all, nil
 }
 
-// ofAll is what the tokens of all users say: the mean of numbers, and texts in which they agree.
-func ofAll(users []seating.Companion) attributes {
-	all := parse(users[0].Attributes)
+// combineAttributes merges the attributes in the users' tokens: the mean of each number, and each string on which all
+// agree.
+func combineAttributes(users []seating.Companion) attributes {
+	all := parseAttributes(users[0].Attributes)
 	for i, u := range users[1:] {
-		own := parse(u.Attributes)
+		own := parseAttributes(u.Attributes)
 		for name, value := range all {
 			mean, numbers := value.(float64)
 			if n, number := own[name].(float64); numbers && number {
@@ -70,9 +71,9 @@ func ofAll(users []seating.Companion) attributes {
 	return all
 }
 
-// regionsOf is how far a new ticket is from the regions of the pool.
+// regionsOf returns a new ticket's pings to the pool's regions.
 func (p *Pool) regionsOf(given string) (attributes, error) {
-	pings := parse(given)
+	pings := parseAttributes(given)
 	maps.DeleteFunc(pings, func(name string, _ any) bool { return !slices.Contains(p.Regions, name) })
 	if len(pings) == 0 && len(p.Regions) > 0 {
 		return nil, fmt.Errorf("regions: must include the ping to at least one of %v", p.Regions)
@@ -80,16 +81,17 @@ func (p *Pool) regionsOf(given string) (attributes, error) {
 	return pings, nil
 }
 
-// traits are a ticket as the search compares it.
+// traits are the values by which the search compares a ticket.
 type traits struct {
-	equal  string    // all its values that have to be equal
-	values []float64 // as Pool.Near; at least one
-	pings  []float64 // as Pool.Regions; at least one
+	equal  string    // all values that must be equal, concatenated
+	values []float64 // in the order of Pool.Near; at least one
+	pings  []float64 // in the order of Pool.Regions; at least one
 }
 
-// traitsOf also takes a ticket that is older than the rules: what it lacks counts as 0, or as too far.
+// traitsOf also accepts a ticket from before a change of the rules. A missing attribute counts as 0, and a missing ping
+// as too high.
 func (p *Pool) traitsOf(t *wire.Ticket) traits {
-	all, pings := parse(t.Attributes), parse(t.Regions)
+	all, pings := parseAttributes(t.Attributes), parseAttributes(t.Regions)
 	r := traits{values: make([]float64, max(1, len(p.Near))), pings: make([]float64, max(1, len(p.Regions)))}
 	for _, name := range p.Equal {
 		r.equal += fmt.Sprintf("%#v,", all[name])

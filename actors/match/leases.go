@@ -11,38 +11,38 @@ import (
 	"muster/clients/wire"
 )
 
-// A matcher outside claims tickets, which nobody else matches meanwhile.
+// An external matcher leases tickets with queue.claim. Nobody else can match them until the lease ends.
 const (
-	claimMs    = 60_000
-	usualClaim = 100
-	claimBytes = 256 << 10 // of an answer, about
+	leaseMs          = 60_000
+	defaultLeaseSize = 100
+	maxLeaseBytes    = 256 << 10 // per reply, approximately
 )
 
-func (s *step) claim(m *wire.QueueClaim) kernel.Reply {
+func (s *step) handleClaim(m *wire.QueueClaim) kernel.Reply {
 	r, bytes := &wire.QueueClaimReply{}, 0
 	for _, t := range s.tickets {
-		if len(r.Tickets) == int(cmp.Or(m.Limit, usualClaim)) || bytes > claimBytes {
+		if len(r.Tickets) == int(cmp.Or(m.Limit, defaultLeaseSize)) || bytes > maxLeaseBytes {
 			break
 		}
-		if !t.free(s.now) || s.now >= int64(t.Ticket.Until) {
+		if !t.matchable(s.now) || s.now >= int64(t.Ticket.Until) {
 			continue
 		}
 		if r.Claim == 0 {
-			r.Claim, r.Until = s.number(), uint64(s.now+claimMs)
+			r.Claim, r.Until = s.nextNumber(), uint64(s.now+leaseMs)
 		}
-		t.Claim, t.ClaimedUntil = r.Claim, int64(r.Until)
-		s.put(t)
+		t.Lease, t.LeasedUntil = r.Claim, int64(r.Until)
+		s.storeTicket(t)
 		r.Tickets, bytes = append(r.Tickets, proto.CloneOf(t.Ticket)), bytes+proto.Size(t.Ticket)
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueClaim{QueueClaim: r}}}
 }
 
-// commit makes one match of claimed tickets. Asked again while that lasts, it names the same lobby.
-func (s *step) commit(m *wire.QueueCommit) kernel.Reply {
-	match := found{region: m.Region}
+// handleCommit creates a match from leased tickets. While the match lasts, a retry returns the same lobby.
+func (s *step) handleCommit(m *wire.QueueCommit) kernel.Reply {
+	match := candidate{region: m.Region}
 	for _, pick := range m.Tickets {
-		i, known := s.place(pick.Id)
-		if !known || s.tickets[i].Claim != m.Claim {
+		i, known := s.findTicket(pick.Id)
+		if !known || s.tickets[i].Lease != m.Claim {
 			return kernel.Reject(core.Conflict, "the ticket %d has ended or does not belong to this claim", pick.Id)
 		}
 		match.tickets, match.teams = append(match.tickets, s.tickets[i]), append(match.teams, pick.Type)
@@ -53,30 +53,30 @@ func (s *step) commit(m *wire.QueueCommit) kernel.Reply {
 	case slices.ContainsFunc(match.tickets, other), room != "" && len(s.byRoom[room]) != len(match.tickets):
 		return kernel.Reject(core.Conflict, "some of the tickets are in another match")
 	case room != "":
-	case first.ClaimedUntil <= s.now:
+	case first.LeasedUntil <= s.now:
 		return kernel.Reject(core.Conflict, "the claim has expired")
 	case players(match.tickets) > s.pool.Max:
 		return kernel.Reject(core.Full, "a match in this pool can have at most %d players", s.pool.Max)
 	case m.Region != "" && !slices.Contains(s.pool.Regions, m.Region):
 		return kernel.Reject(core.BadRequest, "queue.commit.region: must be one of %v", s.pool.Regions)
 	default:
-		if r := s.pool.seats(match.players()); !r.OK() {
+		if r := s.pool.checkSeats(match.players()); !r.OK() {
 			return r
 		}
-		room = s.decide(match)
+		room = s.createMatch(match)
 	}
 	return kernel.Reply{
 		Body: &wire.Reply{Body: &wire.Reply_QueueCommit{QueueCommit: &wire.QueueCommitReply{Room: room}}},
 	}
 }
 
-// release gives back the tickets of a claim that are in no match.
-func (s *step) release(m *wire.QueueRelease) kernel.Reply {
+// handleRelease returns the tickets of a lease that are not in a match.
+func (s *step) handleRelease(m *wire.QueueRelease) kernel.Reply {
 	for _, t := range s.tickets {
-		if t.Claim == m.Claim && t.Ticket.Room == "" {
-			t.Claim, t.ClaimedUntil = 0, 0
-			s.put(t)
-			s.hurry()
+		if t.Lease == m.Claim && t.Ticket.Room == "" {
+			t.Lease, t.LeasedUntil = 0, 0
+			s.storeTicket(t)
+			s.scheduleScan()
 		}
 	}
 	return kernel.Reply{}

@@ -7,12 +7,10 @@ import (
 	"muster/clients/wire"
 )
 
-// What those who look for a lobby learn of it.
-
-// Code is the one that the lobby has claimed. Members are told of it when it is granted.
+// Code returns the code that the lobby has requested. Members see it only after it is granted.
 func (l *Lobby) Code() (code string, granted bool) { return l.head.Code, l.head.CodeGranted }
 
-// SetCode notes a code; "": there is none.
+// SetCode sets the lobby's code. An empty code removes it.
 func (s *Step) SetCode(code string, granted bool) {
 	if s.head.Code != code || s.head.CodeGranted != granted {
 		s.head.Code, s.head.CodeGranted, s.headDirty = code, granted, true
@@ -26,14 +24,14 @@ func (l *Lobby) shownCode() string {
 	return l.head.Code
 }
 
-// Listing is the lobby's part of its row in the list.
+// Listing returns the fields of the lobby's listing that depend on its seats and phase.
 func (s *Step) Listing() *wire.ListedLobby {
 	status, free := s.status(), s.vacancies()
 	if s.Running() {
 		free[""] = min(free[""], int(status.Backfill))
 	}
 	row := &wire.ListedLobby{
-		Capacity: status.Capacity, Free: uint32(free.of("")), Locked: s.Locked(), Build: s.Settings.GetBuild(),
+		Capacity: status.Capacity, Free: uint32(free.of("")), Locked: s.locked(), Build: s.Settings.GetBuild(),
 		Phase: status.Phase, Running: s.Running(),
 	}
 	for _, seat := range s.seats {
@@ -48,10 +46,10 @@ func (s *Step) Listing() *wire.ListedLobby {
 	return row
 }
 
-// MemberIDs are the users whose seats make them members, sorted.
+// MemberIDs returns the sorted IDs of the users whose seats make them members.
 func (l *Lobby) MemberIDs() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.seats)), func(user string) bool { return !l.Member(user) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.seats)), func(user string) bool { return !l.IsMember(user) })
 }
 
-// Seated reports that a user has a seat, in whichever state.
-func (l *Lobby) Seated(user string) bool { return l.seats[user] != nil }
+// HasSeat reports whether a user has a seat in any state.
+func (l *Lobby) HasSeat(user string) bool { return l.seats[user] != nil }

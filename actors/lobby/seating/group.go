@@ -1,0 +1,175 @@
+package seating
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// In an exclusive group, a seat is reserved with the user's seats actor (package match) before it is taken.
+
+// Pending is the state of a seat until its user's seats actor has granted it.
+const Pending = "pending"
+
+// PendingMs is how long a seat or a ticket waits for that answer.
+const PendingMs = 10_000
+
+// Reasons for losing a seat: the user has switched to another one, or already has one elsewhere.
+const (
+	Replaced  = "replaced"
+	Elsewhere = "elsewhere"
+)
+
+// HoldingUpdate is a message for a user's seats actor.
+type HoldingUpdate struct {
+	User string
+	Hold *Holding
+}
+
+// GroupChanges is what a step has changed about group reservations.
+type GroupChanges struct {
+	Holdings        []HoldingUpdate
+	FounderRejected bool // a seat that the lobby was created with was not granted
+
+	partlyReleased bool // a pending seat that had to be decided together with others is gone
+}
+
+// IsPending reports whether a user's seat waits for their seats actor.
+func (l *Lobby) IsPending(user string) bool { return l.seats[user].GetShown().GetState() == Pending }
+
+// RequestSeats is TakeSeats for an exclusive group. The seats stay pending until all are granted or one is rejected. It
+// returns the users whose seats are now pending.
+func (s *Step) RequestSeats(
+	wants []Want, as *GroupReservation, creator string, switches bool,
+) (users []string, _ kernel.Reply) {
+	wants = slices.DeleteFunc(slices.Clone(wants), func(w Want) bool {
+		return s.seats[w.User] != nil && !s.reserved(w.User)
+	})
+	if len(wants) > wire.MaxParty {
+		return nil, kernel.Reject(core.Limit, "at most %d users can join together in an exclusive group", wire.MaxParty)
+	}
+	requests := make([]*GroupReservation, len(wants))
+	for i, w := range wants {
+		requests[i] = proto.CloneOf(as)
+		requests[i].Reserved, requests[i].Creator = proto.CloneOf(s.seats[w.User].GetShown()), as.First &&
+			w.User == creator
+	}
+	if r := s.GiveSeats(wants, Pending, s.Now+PendingMs); !r.OK() || len(wants) == 0 {
+		return nil, r
+	}
+	s.head.Reservations, s.headDirty = max(s.head.Reservations+1, uint64(s.Now)), true // unique across recreations
+	limit := cmp.Or(s.Settings.GetGroupSeats(), 1)
+	for i, w := range wants {
+		requests[i].Number, requests[i].Among = s.head.Reservations, uint32(len(wants))
+		s.seats[w.User].Reservation, users = requests[i], append(users, w.User)
+		s.queueHolding(w.User, &Holding{Group: s.Settings.Group, Max: limit, Switch: switches})
+	}
+	return users, kernel.Reply{}
+}
+
+func (s *Step) queueHolding(user string, h *Holding) {
+	h.Number = s.seats[user].Reservation.Number
+	s.Holdings = append(s.Holdings, HoldingUpdate{user, h})
+}
+
+// releaseReservation notifies a user's seats actor that their seat is gone.
+func (s *Step) releaseReservation(user string) {
+	if seat := s.seats[user]; seat.Reservation != nil {
+		s.queueHolding(user, &Holding{Stage: Holding_FREED})
+		s.FounderRejected, s.partlyReleased = s.FounderRejected || seat.Reservation.First, s.partlyReleased ||
+			seat.Reservation.Among > 1
+		seat.Reservation = nil
+	}
+}
+
+// ReleaseIncomplete releases the pending seats that had to be decided together with one that is gone. Call it at the
+// end of a step.
+func (s *Step) ReleaseIncomplete() {
+	if !s.partlyReleased {
+		return
+	}
+	for _, user := range s.users() {
+		if s.IsPending(user) && len(s.decidedWith(user)) < int(s.seats[user].Reservation.Among) {
+			s.abandonPending(user, Revoked)
+		}
+	}
+}
+
+// Decided describes seats that are no longer pending.
+type Decided struct {
+	Users   []string
+	Taken   bool
+	Creator string // the user who created the lobby, if they are among Users
+	Party   string
+}
+
+// ApplyVerdict applies a message from a user's seats actor.
+func (s *Step) ApplyVerdict(user string, v *Verdict) (d Decided) {
+	seat := s.seats[user]
+	switch c := seat.GetReservation(); {
+	case c == nil || c.Number != v.Number:
+	case v.What == Verdict_REPLACED:
+		s.FreeSeat(user, Replaced)
+	case v.What == Verdict_PLAYS, v.What == Verdict_RESTS:
+		s.setInGame(user, v.What == Verdict_PLAYS)
+	case !s.IsPending(user):
+	case v.What != Verdict_GRANTED:
+		d.Users = s.decidedWith(user)
+		for _, user := range d.Users {
+			s.abandonPending(user, Elsewhere)
+		}
+	default:
+		c.Granted = true
+		all, awaited := s.decidedWith(user), func(user string) bool { return !s.seats[user].Reservation.Granted }
+		if !slices.ContainsFunc(all, awaited) {
+			return s.grantSeats(all)
+		}
+		s.unloggedWrites = append(s.unloggedWrites, core.Put{Row: seatRow(user), Value: seat})
+	}
+	return d
+}
+
+// decidedWith returns the users whose seats are decided together with a user's seat.
+func (s *Step) decidedWith(user string) []string {
+	c := s.seats[user].Reservation
+	if c.Among == 1 {
+		return []string{user}
+	}
+	return s.usersWith(func(_ string, seat *Seat) bool { return seat.Reservation.GetNumber() == c.Number })
+}
+
+func (s *Step) grantSeats(users []string) Decided {
+	d := Decided{Users: users, Taken: true}
+	for _, user := range users {
+		seat := s.seats[user]
+		if d.Party = seat.Reservation.Party; seat.Reservation.Creator {
+			d.Creator = user
+		}
+		seat.Reservation, seat.Shown.State, seat.Shown.Until = &GroupReservation{
+			Number: seat.Reservation.Number,
+		}, Taken, 0
+		s.dropPass(&s.invites, user, seated)
+		s.markChanged(user, "")
+		s.queueHolding(user, &Holding{Stage: Holding_TAKEN})
+	}
+	return d
+}
+
+// abandonPending releases a pending seat. The user keeps their invite and any earlier reservation, so they can join
+// again with `switch`.
+func (s *Step) abandonPending(user, reason string) {
+	seat := s.seats[user]
+	reserved := seat.Reservation.Reserved
+	if s.releaseReservation(user); reserved != nil {
+		seat.Shown, seat.Self = reserved, ""
+		s.markChanged(user, "")
+	} else {
+		delete(s.seats, user)
+		s.markChanged(user, reason)
+	}
+}
