@@ -238,7 +238,8 @@ func edgeFeature(uses ...string) rule {
 
 // generic lists the packages that know no feature, each with all that it may depend on, directly or indirectly.
 var generic = map[string][]string{
-	"edge/hub": {"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/nonblock"},
+	"actors/kernel": {"actors/core", "clients/wire"},
+	"edge/hub":      {"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/nonblock"},
 }
 
 // TestGenericPackages keeps features out of the generic packages, also by way of a package that they import.

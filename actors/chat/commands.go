@@ -31,6 +31,7 @@ type Command[M any] struct {
 type registration struct {
 	access     Access
 	rules      []Rule
+	request    func(*wire.Command) any
 	handle     func(*Step, *schema.Member) kernel.Reply
 	retry      func(*Step, *schema.Member, *kernel.DedupeRecord) kernel.Reply // may be nil
 	ownDedupe  bool
@@ -51,6 +52,7 @@ func Register[T any](get func(*wire.Command) *T, c Command[*T]) {
 		panic("chat: the command " + name + " must be registered once, with Access and Handle")
 	}
 	r := &registration{access: c.Access, rules: c.Rules, ownDedupe: c.OwnDedupe}
+	r.request = func(c *wire.Command) any { return get(c) }
 	r.handle = func(s *Step, me *schema.Member) kernel.Reply { return c.Handle(s, me, get(s.In.Command)) }
 	if c.Retry != nil {
 		r.retry = func(s *Step, me *schema.Member, first *kernel.DedupeRecord) kernel.Reply {
@@ -88,6 +90,14 @@ func (s *Step) dispatch() kernel.Reply {
 		return s.ext.HandleCommand()
 	}
 	return s.Execute()
+}
+
+// Request returns the request of the current command, such as a *wire.Send. It is nil for an unknown command.
+func (s *Step) Request() any {
+	if s.command == nil {
+		return nil
+	}
+	return s.command.request(s.In.Command)
 }
 
 // Execute authorizes the caller and calls the command's handler.

@@ -50,7 +50,7 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 	}
 	if !r.OK() {
 		s.room.reset()
-		s.Out, s.Effects = kernel.Output{}, Effects{}
+		s.Out, *s.Effects = kernel.Output{}, Effects{}
 		return r
 	}
 	if s.Out.Wait { // their seats are pending

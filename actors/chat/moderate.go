@@ -29,7 +29,7 @@ func init() {
 // higher role than each of the command's users.
 func outranksTargets(verb string) Rule {
 	return func(s *Step, me *schema.Member) kernel.Reply {
-		targets := slices.Concat(s.In.Command.GetRoomRemove().GetUsers(), s.In.Command.GetRoomMute().GetUsers())
+		targets := s.Request().(interface{ GetUsers() []string }).GetUsers()
 		isPeer := func(user string) bool { return s.Member(user).Role >= me.Role }
 		if s.In.Backend || me.Role >= schema.Moderator && !slices.ContainsFunc(targets, isPeer) {
 			return kernel.Reply{}

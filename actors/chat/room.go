@@ -45,10 +45,11 @@ func Restore(id string, rows core.Rows, generation uint64) *Room {
 
 // Step implements kernel.Actor.
 func (r *Room) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
-	s := new(NewStep(r, now, in, kernel.EnvOf[Env](in), rows, nil))
+	s := &Step{}
+	s.Begin(r, now, in, kernel.EnvOf[Env](in), rows, &Effects{}, nil)
 	s.Run()
 	s.Finish(0)
-	s.Out.Effects = &s.Effects
+	s.Out.Effects = s.Effects
 	return s.Out
 }
 

@@ -44,7 +44,7 @@ type Step struct {
 	Env     *Env
 	Rows    core.Rows
 	Out     kernel.Output
-	Effects Effects
+	Effects *Effects
 
 	room    *Room
 	head    *schema.Head // the room's
@@ -52,20 +52,19 @@ type Step struct {
 	time    time.Time
 	command *registration // nil if the command is unknown
 
-	previousNamed  []uint64   // Entry.PreviousNamed of the next entry
-	keepRejection  bool       // see KeepRejection
-	fetchRequired  bool       // not all subscribers may see the new entries
-	hidden         *wire.Push // a new entry that only its author receives
-	author         string     // the user who receives hidden
-	firstPublishes [2]kernel.Publish
+	previousNamed []uint64          // Entry.PreviousNamed of the next entry
+	keepRejection bool              // see KeepRejection
+	fetchRequired bool              // not all subscribers may see the new entries
+	hidden        *wire.Push        // a new entry that only its author receives
+	author        string            // the user who receives hidden
+	firstPublish  [1]kernel.Publish // saves an allocation in most steps
 }
 
-// NewStep starts a step. To change the room, call Run and then Finish. Without them, the step can answer queries.
-func NewStep(r *Room, now time.Time, in *kernel.Input, env *Env, rows core.Rows, ext Extension) Step {
-	return Step{
-		Now: now.UnixMilli(), In: in, Env: env, Rows: rows,
-		room: r, head: &r.head, ext: ext, time: now, author: cmp.Or(in.User, in.From),
-	}
+// Begin starts a step that adds its effects to e. To change the room, call Run and then Finish. Without them, the step
+// can answer queries.
+func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows core.Rows, e *Effects, ext Extension) {
+	s.Now, s.In, s.Env, s.Rows, s.Effects = now.UnixMilli(), in, env, rows, e
+	s.room, s.head, s.ext, s.time, s.author = r, &r.head, ext, now, cmp.Or(in.User, in.From)
 }
 
 // Run handles the input.
@@ -86,7 +85,7 @@ func (s *Step) Run() {
 // ms, or 0.
 func (s *Step) Finish(extensionTimer int64) {
 	s.setTimer(extensionTimer)
-	first := s.firstPublishes[:0]
+	first := s.firstPublish[:0]
 	if s.hidden != nil { // before the placeholder that all subscribers receive
 		first = append(first, kernel.Publish{Users: []string{s.author}, Push: s.hidden})
 	}

@@ -35,7 +35,7 @@ func lobbyDefect(name, by string, b lobbyBug) injected.Bug {
 		}}
 }
 
-// spectators has a lobby go by another number of them than its members were told.
+// spectators makes a lobby use a different number of spectator seats than its members know.
 func spectators(n uint32) lobbyBug {
 	return lobbyBug{room: func(r *Room) { r.Settings().Lobby.Spectators = proto.Uint32(n) }}
 }

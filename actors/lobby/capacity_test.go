@@ -9,7 +9,7 @@ import (
 	"muster/clients/wire"
 )
 
-// newLobby is a world with Ann's lobby, which everybody may join.
+// newLobby returns a world with Ann's lobby, which everyone may join.
 func newLobby(t *testing.T, settings *wire.LobbySettings) *world {
 	w := newWorld(t)
 	m := &wire.RoomCreate{Kind: "game", Settings: &wire.RoomSettings{Join: "everyone", Lobby: settings}}

@@ -13,7 +13,7 @@ import (
 	"muster/clients/wire"
 )
 
-// codeWorld is lobbies and codes, whose dice always give 0 first, and then 1.
+// codeWorld runs lobbies and codes. A lobby's first random code is 000000, and its second 100000.
 type codeWorld struct {
 	rows  map[core.Actor]actorstest.Table
 	tells []sentTell
@@ -87,6 +87,7 @@ func TestCodeIsFreeWhenItsLobbyDeniesIt(t *testing.T) {
 		if w.settle(); w.holder("000000") != want {
 			t.Errorf("it is of %q, not of %q", w.holder("000000"), want)
 		}
-		delete(w.rows, core.Actor{Kind: chat.RoomKind, Key: core.Key{User: "game:a"}}) // as by a restore
+		// As after restoring an older backup.
+		delete(w.rows, core.Actor{Kind: chat.RoomKind, Key: core.Key{User: "game:a"}})
 	}
 }

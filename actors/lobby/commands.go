@@ -52,16 +52,14 @@ func rejectNoSeat() kernel.Reply {
 	return kernel.Reject(core.NotMember, "the user has no seat in the lobby")
 }
 
-var methods = new(wire.Command).ProtoReflect().Descriptor().Oneofs().ByName("method")
-
 // checkTerm rejects a command that names an owner's term that is over, even if the same user is the owner again.
 func (s *step) checkTerm() kernel.Reply {
-	seats, c := s.seats(), s.chat.In.Command
-	if seats == nil || c.GetMethod() == nil || !s.callerHas(schema.Ordinary) {
+	seats := s.seats()
+	if seats == nil {
 		return kernel.Reply{}
 	}
-	request := c.ProtoReflect().Get(c.ProtoReflect().WhichOneof(methods)).Message().Interface()
-	if m, ok := request.(interface{ GetTerm() uint64 }); ok && m.GetTerm() != 0 && m.GetTerm() != seats.Term() {
+	m, _ := s.chat.Request().(interface{ GetTerm() uint64 })
+	if m != nil && m.GetTerm() != 0 && m.GetTerm() != seats.Term() && s.callerHas(schema.Ordinary) {
 		return kernel.Reject(core.Conflict, "term %d is outdated: the lobby is in term %d", m.GetTerm(), seats.Term())
 	}
 	return kernel.Reply{}

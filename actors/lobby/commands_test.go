@@ -10,7 +10,7 @@ import (
 
 // Every command that the schema routes to a room has a handler. To a stranger, the room does not seem to exist.
 func TestRoomCommandsAreRegistered(t *testing.T) {
-	checked := 0
+	methods, checked := new(wire.Command).ProtoReflect().Descriptor().Oneofs().ByName("method"), 0
 	for i := range methods.Fields().Len() {
 		name := methods.Fields().Get(i).JSONName()
 		if wire.SpecOf(name).GetOwner() != wire.CommandSpec_ROOM || name == "room.create" {

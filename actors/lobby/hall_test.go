@@ -17,21 +17,21 @@ import (
 	"muster/clients/wire"
 )
 
-// hall is a lobby that stays in memory and is ticked, as in a shard. After each step what a client would make of its
-// entries has to be its snapshot.
+// hall runs a lobby that stays in memory and gets timers, as in a shard. After each step, the state that a client
+// derives from the entries must equal the stored snapshot.
 type hall struct {
 	*world
 	room     *Room
 	around   seating.World
 	here     map[string]bool
 	seen     *wire.Lobby
-	reasons  map[string]string // why users have no seat
-	launches []string          // that the webhook was asked for
+	reasons  map[string]string // why each user lost their seat
+	launches []string          // the launches sent to the webhook
 	letters  []Notice
-	awake    bool // as the shard's index has it
+	awake    bool // according to the shard's index
 }
 
-// newHall has Ann make a lobby, and others join it. All are connected.
+// newHall returns a lobby that Ann has created and the others have joined. All are connected.
 func newHall(t *testing.T, settings string, others ...string) *hall {
 	h := emptyHall(t)
 	h.here["ann"] = true
@@ -79,7 +79,7 @@ func (h *hall) step(in *kernel.Input) kernel.Output {
 	return out
 }
 
-// stored is the lobby as its next leader would read it; nil: it has ended.
+// stored returns the lobby as a new leader would read it, or nil if it has ended.
 func (h *hall) stored() *wire.Lobby {
 	return snapshot(Restore(h.id, h.rows, 1), h.rows)
 }
@@ -109,7 +109,7 @@ func (h *hall) asks(user, command string) kernel.Output {
 	return h.step(actorstest.Command(user, command))
 }
 
-// gets gives a command that has to end so.
+// gets sends a command and requires a code.
 func (h *hall) gets(code core.Code, user, command string) kernel.Output {
 	h.t.Helper()
 	out := h.asks(user, command)
@@ -145,7 +145,7 @@ func (h *hall) readies(users ...string) {
 	}
 }
 
-// connects has users come or go.
+// connects makes users enter or leave.
 func (h *hall) connects(there bool, users ...string) {
 	h.t.Helper()
 	for _, user := range users {
@@ -155,7 +155,7 @@ func (h *hall) connects(there bool, users ...string) {
 	h.wait(0)
 }
 
-// wait lets time pass. The room is stepped when it asks for that, and at no other time.
+// wait advances the time. The room gets a timer only when it asks for one.
 func (h *hall) wait(d time.Duration) {
 	h.t.Helper()
 	end := h.now.Add(d)
@@ -169,7 +169,7 @@ func (h *hall) wait(d time.Duration) {
 	h.now = end
 }
 
-// failover has another leader read the lobby after an outage, before any edge has announced who is there.
+// failover restores the lobby on a new leader after an outage, before any edge node has announced its sessions.
 func (h *hall) failover(outage time.Duration) {
 	h.t.Helper()
 	h.now = h.now.Add(outage)
@@ -179,7 +179,8 @@ func (h *hall) failover(outage time.Duration) {
 	h.wait(0)
 }
 
-// is compares phase, cause and seats with a text such as "open/timeout ann*+ bob~": * owns, + is ready, ~ is away.
+// is compares the phase, its cause and the seats with a text such as "open/timeout ann*+ bob~", where * marks the
+// owner, + a ready player and ~ a disconnected one.
 func (h *hall) is(want string) {
 	h.t.Helper()
 	got := strings.TrimSuffix(h.seen.Phase+"/"+h.seen.Cause, "/")
@@ -196,7 +197,7 @@ func (h *hall) is(want string) {
 	}
 }
 
-// turns wants the lobby to stay as it is for just less than a time, and to be another at its end.
+// turns requires that the lobby changes to the given state after exactly that duration.
 func (h *hall) turns(after time.Duration, want string) {
 	h.t.Helper()
 	before := h.last

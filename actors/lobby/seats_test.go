@@ -14,13 +14,13 @@ import (
 	"muster/clients/wire"
 )
 
-// order gives the room a command in the words of the protocol: `"room.join":{}`.
+// order sends a command in JSON, such as `"room.join":{}`.
 func (w *world) order(user, command string) kernel.Output {
 	w.t.Helper()
 	return w.step(actorstest.Command(user, command))
 }
 
-// wants is order for a command that has to end so. One that is refused changes nothing.
+// wants is order with a required code. A rejected command must change nothing.
 func (w *world) wants(code core.Code, user, command string) kernel.Output {
 	w.t.Helper()
 	out := w.order(user, command)
@@ -44,7 +44,7 @@ func (w *world) hasSeats(want string) {
 	}
 }
 
-// annsLobby is a world in which Ann has made a lobby.
+// annsLobby returns a world in which Ann has created a lobby.
 func annsLobby(t *testing.T, join, settings string) *world {
 	w := newWorld(t)
 	w.wants(core.OK, "ann", fmt.Sprintf(`"room.create":{"settings":{"join":%q,"lobby":%s}}`, join, settings))
@@ -319,7 +319,7 @@ func TestClientIDsOfLobbies(t *testing.T) {
 	}
 }
 
-// Who reads the log later cannot see whose seat an erasure has freed, and has to be told that much.
+// A later reader of the log cannot see whose seat an erasure has freed, so the entry must be marked as erased.
 func TestEntriesSayThatTheyHaveLostASeat(t *testing.T) {
 	w := annsLobby(t, "everyone", `{}`)
 	w.wants(core.OK, "bob", aJoin)

@@ -22,23 +22,23 @@ import (
 	"muster/cluster/injected"
 )
 
-// lobbySim drives a lobby that stays in memory and one that is read back before each step, beside a client that knows
+// lobbySim compares a lobby that stays in memory, one that is restored before each step, and a client that knows only
 // the first snapshot and the entries.
 type lobbySim struct {
 	bug   lobbyBug
 	rng   *rand.Rand
 	now   time.Time
 	rows  actorstest.Table
-	index map[string]bool // whom its shard knows it to name
+	index map[string]bool // the shard's erasure index
 	room  *Room
 	due   int64
-	sent  []*kernel.Input // which may come again
+	sent  []*kernel.Input // earlier commands, for retries
 	trace strings.Builder
 
 	seats    map[string]*wire.Seat // what the client knows
 	status   *wire.Lobby
 	settings *wire.RoomSettings
-	numbers  uint64 // the highest that it has seen
+	numbers  uint64 // the highest seat number that it has seen
 }
 
 // lobbyBug breaks one rule.
@@ -60,7 +60,7 @@ func (s *lobbySim) users() string {
 	return fmt.Sprintf(`"users":[%q,%q]`, s.user(), s.user())
 }
 
-// sitting are all players in any order, but those with a seat first.
+// sitting returns all players in random order, those with a seat first.
 func (s *lobbySim) sitting() (all []string) {
 	for _, i := range s.rng.Perm(len(players)) {
 		if s.seats[players[i]] != nil {
@@ -72,7 +72,7 @@ func (s *lobbySim) sitting() (all []string) {
 	return all
 }
 
-// someone is mostly one who may do everything.
+// someone usually returns the owner or the backend.
 func (s *lobbySim) someone() string { return s.one("", s.room.Head().Owner, s.user()) }
 
 func (s *lobbySim) rules() string {
@@ -83,7 +83,7 @@ func (s *lobbySim) rules() string {
 			n(), n(), s.one("self", "owner")))
 }
 
-// by is a command in the words of the protocol, with a new client id.
+// by returns a command from its JSON, with a new client ID.
 func (s *lobbySim) by(user, format string, args ...any) *kernel.Input {
 	in := actorstest.Command(user, fmt.Sprintf(format, args...))
 	in.ClientID = actorstest.ClientID(s.now, fmt.Sprint(len(s.sent)))
@@ -95,7 +95,7 @@ func joins(s *lobbySim) *kernel.Input {
 	return s.by(s.user(), `"room.join":{"type":%q,"wait":%v}`, s.seatType(), s.seldom())
 }
 
-// lobbyMoves are what may happen, each as often as the others.
+// lobbyMoves are the possible inputs, all equally likely.
 var lobbyMoves = []func(*lobbySim) *kernel.Input{
 	joins, joins, joins, joins, joins,
 	func(s *lobbySim) *kernel.Input { return s.by(s.user(), `"room.quit":{}`) },
@@ -145,7 +145,8 @@ func (s *lobbySim) run(r *Room, in *kernel.Input) (kernel.Output, string) {
 	return out, fmt.Sprint(render(&out), effects(out).Notices, effects(out).Index, out.Timer.At)
 }
 
-// step gives both an input, and they must do the same. Now and then that cannot be stored, and nobody hears of it.
+// step sends an input to both lobbies, whose outputs must be equal. Sometimes the commit fails, and nothing is
+// published.
 func (s *lobbySim) step(in *kernel.Input) {
 	if isErasure(in) && !s.index[in.From] {
 		s.checkErased(in.From)
@@ -188,7 +189,7 @@ func (s *lobbySim) store(in *kernel.Input, out *kernel.Output) {
 	}
 }
 
-// hear is all that a client does.
+// hear applies the published entries as a client does.
 func (s *lobbySim) hear(out *kernel.Output) {
 	if made := out.Reply.Body.GetRoomCreate(); made != nil && s.settings == nil {
 		s.settings = proto.CloneOf(made.Settings)
@@ -213,7 +214,7 @@ func (s *lobbySim) hear(out *kernel.Output) {
 	}
 }
 
-// free is how many seats of a type the client counts as free; "": of all but spectators.
+// free returns the free seats of a type as the client counts them. An empty type means all except spectators.
 func (s *lobbySim) free(seatType string) int {
 	rules, n := s.settings.Lobby, 0
 	for _, t := range rules.Types {
@@ -239,7 +240,7 @@ func (s *lobbySim) running() bool {
 	return s.status.Phase == wire.PhaseInGame || s.status.Phase == wire.PhaseAllocating
 }
 
-// takes reports that there is a seat for somebody who wants a type, or any.
+// takes reports whether a seat of a type is free. An empty type means any.
 func (s *lobbySim) takes(want string) bool {
 	types := s.settings.Lobby.Types
 	fits := func(t *wire.SeatType) bool {
@@ -254,7 +255,7 @@ func (s *lobbySim) takes(want string) bool {
 	return s.free("") > 0 && (len(types) == 0 || slices.ContainsFunc(types, fits))
 }
 
-// lobbyChecks follow each step that is stored.
+// lobbyChecks run after each committed step.
 var lobbyChecks = []func(*lobbySim, *kernel.Input, *kernel.Output){
 	(*lobbySim).checkCapacity, (*lobbySim).checkSnapshot, (*lobbySim).checkMembers, (*lobbySim).checkAnswer,
 	(*lobbySim).checkLine,
@@ -342,7 +343,7 @@ func (s *lobbySim) checkErased(user string) {
 	}
 }
 
-// pass lets the timers ring that are due by then.
+// pass advances the time and fires the timers that are due.
 func (s *lobbySim) pass(d time.Duration) {
 	end := s.now.Add(d)
 	for s.due != 0 && s.due <= end.UnixMilli() {
@@ -357,7 +358,7 @@ func (s *lobbySim) pass(d time.Duration) {
 	}
 }
 
-// begin makes a lobby, after one that has ended is gone.
+// begin creates a lobby, after checking that nothing is left of the previous one.
 func (s *lobbySim) begin() {
 	s.pass(10*time.Minute + time.Second)
 	if len(s.rows)+len(s.index) > 0 || s.due != 0 {
@@ -370,7 +371,7 @@ func (s *lobbySim) begin() {
 	}
 }
 
-// simulateLobby runs one seed and says what was wrong; "" if nothing was.
+// simulateLobby runs one seed, and returns its trace and the violation, if any.
 func simulateLobby(seed uint64, b lobbyBug) (trace, wrong string) {
 	s := &lobbySim{
 		bug: b, rng: rand.New(rand.NewPCG(seed, 2)), now: time.UnixMilli(1_800_000_000_000),

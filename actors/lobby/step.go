@@ -47,7 +47,7 @@ type step struct {
 
 func (r *Room) newStep(now time.Time, in *kernel.Input, rows core.Rows) *step {
 	s := &step{room: r, env: kernel.EnvOf[Env](in)}
-	s.chat = chat.NewStep(r.Room, now, in, &s.env.Env, rows, s)
+	s.chat.Begin(r.Room, now, in, &s.env.Env, rows, &s.effects.Effects, s)
 	return s
 }
 
@@ -72,7 +72,7 @@ func (r *Room) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Outp
 	s.Flush()
 	s.publishProjection(before)
 	s.chat.Finish(s.updateTimers())
-	if s.effects.Effects = s.chat.Effects; s.effects.Forgotten {
+	if s.effects.Forgotten {
 		s.count(Forgotten)
 	}
 	s.chat.Out.Effects = &s.effects

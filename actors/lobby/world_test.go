@@ -32,7 +32,7 @@ func (w *world) ask(user string, c *wire.Command) kernel.Output {
 	return w.step(&kernel.Input{Caller: actorstest.As(user), Command: c})
 }
 
-// step gives the room an input. Its entries follow each other.
+// step sends an input to the room, and checks that the offsets of its entries are consecutive.
 func (w *world) step(in *kernel.Input) kernel.Output {
 	w.t.Helper()
 	return w.take(Restore(w.id, w.rows, 1).Step(w.now, in, w.rows))
@@ -58,7 +58,7 @@ func (w *world) take(out kernel.Output) kernel.Output {
 	return out
 }
 
-// pass lets time pass, and returns what the room did by itself.
+// pass advances the time and returns the outputs of the room's timers.
 func (w *world) pass(d time.Duration) (did []kernel.Output) {
 	w.t.Helper()
 	for w.now = w.now.Add(d); w.due != 0 && w.due <= w.now.UnixMilli(); {

@@ -22,7 +22,7 @@ const (
 	large = 1000 // members, above which only mentions cause pushes
 )
 
-// pushing is a town with a room of ann and others. want lets time pass, and wants these events meanwhile.
+// pushing returns a town with a room of Ann and others. want advances the time and requires exactly the given events.
 func pushing(t *testing.T, others ...string) (w *town, want func(time.Duration, ...string)) {
 	var got []string
 	w = newTown(func(user string, e *wire.PushEvent) {
@@ -125,7 +125,7 @@ func TestNoPushOfWhatIsBlockedOrHasEnded(t *testing.T) {
 	want(time.Second, "bob 2 gone 0/0")
 
 	two := wire.DirectRoom("ann", "cy")
-	w.say(two, "ann", &wire.Send{User: "cy"}) // makes the room, and would be given again
+	w.say(two, "ann", &wire.Send{User: "cy"}) // opens the room; a shard would resume it
 	want(time.Second)
 	w.say(two, "ann", &wire.Send{User: "cy", Preview: "heard"})
 	w.step(w.at(chat.RoomKind, two), &kernel.Input{
@@ -150,7 +150,7 @@ func TestLargeRoomPushesMentionsAlone(t *testing.T) {
 	w.heard = func(user string, _ *wire.PushEvent) { told[user]++ }
 	w.say(team, "u0000", &wire.Send{})
 	w.say(team, "", &wire.Send{Mentions: []string{schema.MentionAll}})
-	for range 40 { // a round goes on where it was
+	for range 40 { // a round continues where it stopped
 		w.failover()
 		w.pass(time.Second)
 	}
@@ -159,7 +159,7 @@ func TestLargeRoomPushesMentionsAlone(t *testing.T) {
 	}
 }
 
-// However many rooms were held back, a step is one proposal.
+// However many rooms have deferred pushes, each step fits one proposal.
 func TestManyRoomsAreReleasedInSteps(t *testing.T) {
 	w, _ := pushing(t)
 	w.user("bob").ActiveUntil = w.now + 60_000

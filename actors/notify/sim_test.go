@@ -18,12 +18,12 @@ import (
 	"muster/cluster/injected"
 )
 
-// People write, read, come and go while the shards fail over. The checkers know what happened, and nothing of rounds.
+// Users send, read, join and leave while shards fail over. The checkers know what happened, but nothing about rounds.
 
 const (
-	onTheWay = 600    // ms that tells take at most, one after the other
+	onTheWay = 600    // the longest delay of actor messages, in ms
 	deleting = 16_000 // until a deletion has reached all pushes
-	overdue  = 56_000 // until who is away has been told: two rounds, 30 s after a push, and late alarms
+	overdue  = 56_000 // until an absent user has a push: two rounds, 30 s between pushes, and late timers
 )
 
 var (
@@ -36,19 +36,19 @@ type owed struct {
 	offset  uint64
 	at      int64
 	urgent  bool
-	void    int64 // from when on no push may show it; 0: it is unread
-	excused bool  // no push need come
-	covered bool  // one has
+	void    int64 // from this time on, no push may show it; 0 while it is unread
+	excused bool  // it requires no push
+	covered bool  // a push has covered it
 }
 
 // inbox is what a user was sent in a room, or its outbox.
 type inbox struct {
 	user, about string
-	out         bool // of the room
+	out         bool // the user is not in the room
 	muted       int64
 	messages    []*owed
-	counts      []timed // how many were unread, since when
-	last, shown uint64  // of pushes
+	counts      []timed // the history of the unread count
+	last, shown uint64  // the offsets of the last push, and of the one still displayed
 	pushedAt    int64
 }
 
@@ -62,7 +62,7 @@ type pushSim struct {
 	rnd     *rand.Rand
 	boxes   []*inbox
 	heads   map[string]uint64
-	blocked map[string]int64 // when pushes to a user were last to be held
+	blocked map[string]int64 // when each user's pushes last had to be deferred
 	gone    map[*owed]bool   // deleted
 	said    string
 	events  int
@@ -116,7 +116,7 @@ func (s *pushSim) hear(user string, e *wire.PushEvent) {
 	}
 }
 
-// counted reports that so many were unread at some time since one.
+// counted reports whether the unread count was n at some time after since.
 func (b *inbox) counted(n uint64, since int64) bool {
 	for _, c := range slices.Backward(b.counts) {
 		if fits := c.n <= n && n <= c.n+c.deleted; fits || c.at < since {
@@ -126,7 +126,7 @@ func (b *inbox) counted(n uint64, since int64) bool {
 	return false
 }
 
-// check is for what has not happened.
+// check looks for missing pushes and missing retractions.
 func (s *pushSim) check() {
 	for _, b := range s.boxes {
 		r := s.user(b.user)
@@ -151,7 +151,7 @@ func (s *pushSim) add(b *inbox, offset uint64, urgent bool) {
 	s.clear(b, 0)
 }
 
-// clear says that messages up to one are not unread any more, and counts the others. Deleted ones may count.
+// clear marks the messages up to an offset as read and records the new count, which may include deleted messages.
 func (s *pushSim) clear(b *inbox, upTo uint64) {
 	c := timed{at: s.now}
 	for _, m := range b.messages {
@@ -182,7 +182,7 @@ func (s *pushSim) act() {
 	switch what := s.rnd.IntN(40); {
 	case what < 4:
 		r.ActiveUntil = s.now + 60_000
-	case what < 7: // the shard wakes the pusher
+	case what < 7: // the shard wakes the notifier
 		r.ActiveUntil = 0
 		s.step(s.at(NotifierKind, user), &kernel.Input{Timer: true})
 	case what < 9:
@@ -235,7 +235,7 @@ func (s *pushSim) deleteAt(room string, offset uint64) {
 		}
 		m.void, s.gone[m] = s.now+deleting, true
 		s.clear(b, 0)
-		for _, other := range b.messages { // it may have stood for them
+		for _, other := range b.messages { // the deleted message may have represented them
 			other.excused = other.excused || other.offset < offset || m.urgent
 		}
 	})
@@ -275,7 +275,7 @@ func (s *pushSim) run(d time.Duration) {
 	}
 }
 
-// tidy wants nothing to be left when all is read.
+// tidy reads everything and requires that no state is left.
 func (s *pushSim) tidy() {
 	for _, b := range s.boxes {
 		if b.about == wire.OutboxKey {
@@ -356,7 +356,7 @@ func pushDefect(name, by string, b pushBug) injected.Bug {
 		}}
 }
 
-// storing spoils the notes that a pusher stores.
+// storing corrupts the notes that a notifier stores.
 func storing(spoil func(*Note)) pushBug {
 	return pushBug{kind: NotifierKind, out: func(_ *kernel.Input, out *kernel.Output) {
 		for _, p := range out.Writes {

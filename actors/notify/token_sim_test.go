@@ -13,13 +13,13 @@ import (
 	"muster/cluster/injected"
 )
 
-// Users register one push token, and give it up, while what they and its actor tell each other is long on its way.
+// Users register and release one push token, while the messages between them and its actor are delayed.
 
 type tokenUser struct {
 	*presence.User
 	name     string
-	up, down []int64 // on their way to the token's actor, and from it
-	last     int64   // its last registration, while it has not given the token up itself
+	up, down []int64 // messages in transit to and from the token's actor
+	last     int64   // the user's last registration, unless they have released the token
 }
 
 type tokenSim struct {
@@ -43,7 +43,7 @@ func (s *tokenSim) step(u *tokenUser, in presence.Input) {
 
 func (s *tokenSim) has(u *tokenUser) bool { return len(u.PushDevices(s.now.UnixMilli())) > 0 }
 
-// carry takes the next tell of a user to the token's actor, or the next one back.
+// carry delivers the next message from a user to the token's actor, or the next one back.
 func (s *tokenSim) carry(u *tokenUser, up bool) {
 	if !up && len(u.down) > 0 {
 		s.seq++
@@ -67,7 +67,7 @@ func (s *tokenSim) carry(u *tokenUser, up bool) {
 		return
 	}
 	u.up = u.up[1:]
-	for _, other := range s.users { // whose registration was answered before
+	for _, other := range s.users { // users whose earlier registration is complete
 		if len(out.Messages) == 0 && other.last < since && len(other.up)+len(other.down) == 0 && s.has(other) {
 			s.said = fmt.Sprintf("%s is answered while %s has the token", u.name, other.name)
 		}

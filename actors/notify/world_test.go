@@ -17,20 +17,20 @@ import (
 	"muster/clients/wire"
 )
 
-// town is rooms, lists and pushers as shards run them: tells arrive once and in order, deadlines are kept while an
-// actor is in memory, and alarms, up to two seconds late, also when it is not.
+// town runs rooms, conversation lists and notifiers as shards do. Messages arrive once and in order. Deadlines apply
+// while an actor is in memory. Stored timers always fire, but up to two seconds late.
 type town struct {
 	now    int64 // Unix ms
-	off    bool  // push is
+	off    bool  // push is disabled
 	actors map[core.Actor]*resident
 	order  []*resident
 	mail   []letter
 	reach  map[string]*Reach
-	delay  func() int64 // of a tell
+	delay  func() int64 // of a message
 	heard  func(user string, e *wire.PushEvent)
 	bug    pushBug
 
-	told, ids int // tells to pushers; client ids
+	told, ids int // the numbers of messages to notifiers and of client IDs
 }
 
 type resident struct {
@@ -46,7 +46,7 @@ type letter struct {
 	kernel.Message
 }
 
-// pushBug spoils what an actor of a kind is given, or returns.
+// pushBug corrupts the inputs or outputs of one kind of actor.
 type pushBug struct {
 	kind string
 	in   func(*kernel.Input)
@@ -116,7 +116,7 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	return out
 }
 
-// failover leaves nothing but rows.
+// failover discards everything except the rows.
 func (w *town) failover() {
 	for _, r := range w.order {
 		r.actor = nil
@@ -173,7 +173,7 @@ func (w *town) create(room string, members ...string) {
 	w.pass(time.Second)
 }
 
-// say returns the offset; 0: it was refused.
+// say sends a message and returns its offset, or 0 if it was rejected.
 func (w *town) say(room, user string, m *wire.Send) uint64 {
 	m.Body = "1"
 	return w.ask(room, user, &wire.Command{Method: &wire.Command_Send{Send: m}}).Reply.Body.GetSend().GetOffset()
@@ -200,7 +200,7 @@ func (w *town) mute(room, user string, until int64) bool {
 	return w.step(w.at(chat.ListKind, user), in).Reply.Code == core.OK
 }
 
-// outbox tells a user's pusher that this is what waits there now.
+// outbox reports a new state of a user's outbox to their notifier.
 func (w *town) outbox(user string, u *Unread) {
 	w.user(user).Outbox = u
 	w.step(w.at(NotifierKind, user), &kernel.Input{Message: &Message{What: &Message_Outbox{Outbox: true}}})

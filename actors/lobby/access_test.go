@@ -9,7 +9,7 @@ import (
 	"muster/clients/wire"
 )
 
-// Ways into a lobby, and into its game, that have to stay shut.
+// These tests check that nobody gets into a lobby, or into its game, without permission.
 
 func TestInviteIsUsedUp(t *testing.T) {
 	h := newHall(t, `"capacity":4`, "bob")

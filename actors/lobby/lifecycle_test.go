@@ -91,7 +91,7 @@ func TestNobodyExpiresForAnOutage(t *testing.T) {
 		h.turns(second+max(more-outage, 0), "open ann*")
 	}
 
-	h := newHall(t, ``, "bob") // whose edge has died, too
+	h := newHall(t, ``, "bob") // the members' edge node has died too
 	h.failover(time.Hour)
 	h.wait(5 * second)
 	h.connects(true, "ann")
@@ -106,7 +106,7 @@ func TestTimersAreLaterByAnOutage(t *testing.T) {
 	h.wait(second)
 	h.failover(time.Minute)
 	h.connects(true, "ann", "bob")
-	h.room = Restore(h.id, h.rows, 1) // read again in the same term
+	h.room = Restore(h.id, h.rows, 1) // restored in the same term
 	h.turns(4*second, "open/timeout ann*+ bob cid")
 	h.turns(3*second, "open/timeout ann*+ bob")
 
@@ -236,7 +236,7 @@ func TestChangesResetFlags(t *testing.T) {
 	h.is("open/changed ann* bob")
 }
 
-// launched is a lobby of Ann and Bob that has asked the webhook, and the user of its server.
+// launched returns a lobby of Ann and Bob that has called the launch webhook, and the user ID of its game server.
 func launched(t *testing.T, settings string) (*hall, string) {
 	h := newHall(t, `"countdown_ms":0,"start":"ready"`+settings, "bob")
 	h.around.Hook = true
@@ -347,8 +347,8 @@ func TestPartyIsBackfilledAsOne(t *testing.T) {
 	}
 }
 
-// Whatever happens in whichever order, the entries are the snapshot, there is at most one owner, and the lobby ends
-// when all have gone. The hall sees to the first two.
+// In any order of events, the entries match the snapshot, there is at most one owner, and the lobby ends when all have
+// left. The hall checks the first two.
 func TestLifeAtRandom(t *testing.T) {
 	users := []string{"ann", "bob", "cid", "dan"}
 	commands := []string{
