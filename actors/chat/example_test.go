@@ -33,7 +33,7 @@ func Example() {
 	}
 
 	fmt.Println("unread:", chat.Restore("team:a", rows, 1).Conversation("bob", rows).Unread)
-	// kernel.Output:
+	// Output:
 	// lists to be told: 2
 	// offset: 2 new entries: 1
 	// offset: 2 new entries: 0
