@@ -3654,7 +3654,7 @@ type Transfer_Erased struct {
 }
 
 type Transfer_Told struct {
-	Told []byte `protobuf:"bytes,19,opt,name=told,proto3,oneof"` // of package chat: a chat.Told
+	Told []byte `protobuf:"bytes,19,opt,name=told,proto3,oneof"` // an encoded kernel.Message body
 }
 
 func (*Transfer_BlockedBy) isTransfer_What() {}
