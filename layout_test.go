@@ -65,8 +65,13 @@ var rules = map[string]rule{
 		module:     []string{"clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/cespare/xxhash"},
 	},
-	"actors": {
-		module: []string{"actors", "clients/wire"},
+	"actors": {module: []string{"actors", "clients/wire"}},
+	"actors/internal": {
+		module:     []string{"actors", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
+	"actors/shard": {
+		module: generic["actors/shard"],
 		thirdParty: []string{
 			"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",
 			"google.golang.org/protobuf", "github.com/cespare/xxhash",
@@ -81,7 +86,11 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/row": {
-		module:     []string{"actors/core", "actors/presence", "clients/wire", "persistence/packed"},
+		module:     []string{"actors/core", "actors/row/internal", "persistence/packed"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
+	"actors/row/userrow": {
+		module:     []string{"actors/core", "actors/presence", "actors/row", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"persistence/packed": {},
@@ -239,7 +248,11 @@ func edgeFeature(uses ...string) rule {
 // generic lists the packages that know no feature, each with all that it may depend on, directly or indirectly.
 var generic = map[string][]string{
 	"actors/kernel": {"actors/core", "clients/wire"},
-	"edge/hub":      {"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/nonblock"},
+	"actors/shard": {
+		"actors/core", "actors/kernel", "actors/link", "actors/row", "actors/row/internal/codec", "actors/tracing",
+		"clients/wire", "persistence/packed",
+	},
+	"edge/hub": {"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/nonblock"},
 }
 
 // TestGenericPackages keeps features out of the generic packages, also by way of a package that they import.

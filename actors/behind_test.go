@@ -10,12 +10,13 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/shard"
 )
 
 // TestBehind has a disk that does not keep up: what would have to be written is answered BUSY, and presence goes on.
 func TestBehind(t *testing.T) {
 	var behind atomic.Bool
-	onDisk(t, 2, Config{Behind: behind.Load}, func(c *cluster, _ *disk) {
+	onDisk(t, 2, Config{Config: shard.Config{Behind: behind.Load}}, func(c *cluster, _ *disk) {
 		e, w := c.edges[0], c.edges[1]
 		w.watch("wendy", "ann")
 		e.attach("ann", "a1", 1)

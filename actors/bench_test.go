@@ -11,6 +11,8 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/actors/shard"
 )
 
 // sink is an edge that counts answers, and says when a batch of them has come.
@@ -47,7 +49,7 @@ func (s *sink) announceNothing() {
 // nowhere is a Store that keeps nothing, so that a benchmark sees the shells alone.
 type nowhere struct{ node *Node }
 
-func (s *nowhere) Propose(shard uint32, term, seq uint64, _ int64, _ []Write) error {
+func (s *nowhere) Propose(shard uint32, term, seq uint64, _ int64, _ []row.Write) error {
 	s.node.Committed(shard, term, seq, seq)
 	return nil
 }
@@ -57,7 +59,7 @@ func (*nowhere) Confirm(_ uint32, done func(error))                             
 
 func benchNode(b *testing.B) (*Node, *sink) {
 	store := &nowhere{}
-	n, err := New(Config{Name: "n1", Store: store})
+	n, err := New(Config{Config: shard.Config{Name: "n1", Store: store}})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -110,12 +112,8 @@ const residents = 100_000
 
 // waiting is how many users of a node have something in flight.
 func waiting(n *Node) (sum int) {
-	count := make(chan int, link.Shards)
-	for shard := range uint32(link.Shards) {
-		n.post(shard, &request{done: func(error) {}, do: func(s *shardActor, _ time.Time) { count <- len(s.commitQueues) }})
-	}
-	for range link.Shards {
-		sum += <-count
+	for id := range uint32(link.Shards) {
+		sum += n.writeStatus(id).Queues
 	}
 	return sum
 }
@@ -191,8 +189,15 @@ func BenchmarkRandomUser(b *testing.B) {
 // BenchmarkIdle is the node's loop: 64 shard actors, once a second.
 func BenchmarkIdle(b *testing.B) {
 	n, _ := benchNode(b)
+	everySecond := func(s *shard.Shard, now time.Time) {
+		for _, f := range s.On.Second {
+			f(now)
+		}
+	}
 	for b.Loop() {
-		n.tellAll(presence.Cluster{})
+		for id := range uint32(link.Shards) {
+			n.Do(id, everySecond, func(error) {})
+		}
 	}
 }
 

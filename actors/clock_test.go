@@ -10,6 +10,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/shard"
 )
 
 // movable is a clock that can be set.
@@ -25,7 +26,7 @@ func TestClockIsSetRight(t *testing.T) {
 		t.Run(fmt.Sprint(wrong), func(t *testing.T) {
 			var m movable
 			m.set(wrong)
-			onDisk(t, 2, Config{Clock: m.now, Presence: withEvents()}, func(c *cluster, d *disk) {
+			onDisk(t, 2, Config{Presence: withEvents(), Config: shard.Config{Clock: m.now}}, func(c *cluster, d *disk) {
 				e, w := c.edges[0], c.edges[1]
 				w.watch("wendy", "ann", "bob", "eve")
 				e.reads("ann", "a1", 1, 0, 0)
@@ -38,7 +39,7 @@ func TestClockIsSetRight(t *testing.T) {
 				m.set(0)
 				pass(2 * time.Second)
 				shard := shardOf("ann")
-				if off := time.Until(c.node.shards[shard].now()).Abs(); off > 100*time.Millisecond {
+				if off := time.Until(c.node.shardTime(shard)).Abs(); off > 100*time.Millisecond {
 					t.Errorf("the shard's time is %v off", off)
 				}
 				if got := e.code(e.publish("ann", clientID(1), `"hi"`)); got != link.Code_OK {
@@ -67,44 +68,45 @@ func TestStoredAhead(t *testing.T) {
 	var m movable
 	const wrong = 10 * 24 * time.Hour
 	m.set(wrong)
-	onDisk(t, 1, Config{Clock: m.now, Presence: withEvents(), EventsKept: time.Hour}, func(c *cluster, d *disk) {
-		e, shard := c.edges[0], shardOf("ann")
-		e.attach("ann", "a1", 1)
-		e.code(e.setClaim("ann", "c", "old", 0))
-		e.detach("ann", "a1", 1, link.Cause_BYE)
-		pass(5 * time.Second)
-		for s := range uint32(link.Shards) {
-			d.lose(s, false)
-		}
-		m.set(0)
-		pass(2 * time.Second)
-		d.openAll()
-		pass(5 * time.Second)
-		if off := time.Until(c.node.shards[shard].now()).Abs(); off > 100*time.Millisecond {
-			t.Errorf("the shard's time is %v off", off)
-		}
-		if got := e.code(e.publish("ann", clientID(1), `"hi"`)); got != link.Code_OK {
-			t.Errorf("an id of now: %v", got)
-		}
-		seen := func() time.Time {
-			call := e.ask(shard, &link.Ask{App: app, What: &link.Ask_User{User: "ann"}})
-			synctest.Wait()
-			return time.UnixMilli(e.answer(call).GetAnswer().GetRows()[0].GetView().GetLastSeen())
-		}
-		if at := seen(); at.After(time.Now()) {
-			t.Errorf("ann was last seen at %v, it is %v", at, time.Now())
-		}
-		e.attach("ann", "a2", 2)
-		pass(time.Second)
-		e.detach("ann", "a2", 2, link.Cause_BYE)
-		gone := time.Now()
-		pass(time.Minute)
-		if at := seen(); at.After(gone) || gone.Sub(at) > time.Minute {
-			t.Errorf("ann was last seen at %v, and left at %v", at, gone)
-		}
-		pass(time.Hour)
-		if n := d.count(row.EventsFrom(0)); n != 0 {
-			t.Errorf("%d events are kept for over an hour", n)
-		}
-	})
+	onDisk(t, 1, Config{Presence: withEvents(), Config: shard.Config{Clock: m.now, EventsKept: time.Hour}},
+		func(c *cluster, d *disk) {
+			e, shard := c.edges[0], shardOf("ann")
+			e.attach("ann", "a1", 1)
+			e.code(e.setClaim("ann", "c", "old", 0))
+			e.detach("ann", "a1", 1, link.Cause_BYE)
+			pass(5 * time.Second)
+			for s := range uint32(link.Shards) {
+				d.lose(s, false)
+			}
+			m.set(0)
+			pass(2 * time.Second)
+			d.openAll()
+			pass(5 * time.Second)
+			if off := time.Until(c.node.shardTime(shard)).Abs(); off > 100*time.Millisecond {
+				t.Errorf("the shard's time is %v off", off)
+			}
+			if got := e.code(e.publish("ann", clientID(1), `"hi"`)); got != link.Code_OK {
+				t.Errorf("an id of now: %v", got)
+			}
+			seen := func() time.Time {
+				call := e.ask(shard, &link.Ask{App: app, What: &link.Ask_User{User: "ann"}})
+				synctest.Wait()
+				return time.UnixMilli(e.answer(call).GetAnswer().GetRows()[0].GetView().GetLastSeen())
+			}
+			if at := seen(); at.After(time.Now()) {
+				t.Errorf("ann was last seen at %v, it is %v", at, time.Now())
+			}
+			e.attach("ann", "a2", 2)
+			pass(time.Second)
+			e.detach("ann", "a2", 2, link.Cause_BYE)
+			gone := time.Now()
+			pass(time.Minute)
+			if at := seen(); at.After(gone) || gone.Sub(at) > time.Minute {
+				t.Errorf("ann was last seen at %v, and left at %v", at, gone)
+			}
+			pass(time.Hour)
+			if n := d.count(row.EventsFrom(0)); n != 0 {
+				t.Errorf("%d events are kept for over an hour", n)
+			}
+		})
 }

@@ -16,6 +16,7 @@ import (
 	"muster/actors"
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/shard"
 	"muster/cluster"
 	"muster/node/durable"
 	"muster/persistence"
@@ -137,16 +138,16 @@ func (s *system) start(p *process) {
 	l, err := &life{}, error(nil)
 	l.disk, err = durable.Open(cfg)
 	must(err)
-	route := func(shard uint32, m *link.Up) error {
+	route := func(id uint32, m *link.Up) error {
 		for _, q := range s.nodes {
-			if other := q.now.Load(); q != p && other != nil && other.port.Term(shard) != 0 {
+			if other := q.now.Load(); q != p && other != nil && other.port.Term(id) != 0 {
 				other.core.Routed(m)
 				return nil
 			}
 		}
-		return actors.ErrNotLeader
+		return shard.ErrNotLeader
 	}
-	l.core, err = actors.New(actors.Config{Name: fmt.Sprint("n", p.id), Store: l.disk, Audit: s.audit, Route: route})
+	l.core, err = actors.New(actors.Config{Audit: s.audit, Config: shard.Config{Name: fmt.Sprint("n", p.id), Store: l.disk, Route: route}})
 	must(err)
 	must(l.core.Start())
 	l.port = durable.NewPort(fmt.Sprint("e", p.id), s.lives.Add(1), l.core, nil)
@@ -471,7 +472,7 @@ func BenchmarkReadBack(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	core, err := actors.New(actors.Config{Name: "n1", Store: disk, Linger: -1})
+	core, err := actors.New(actors.Config{Linger: -1, Config: shard.Config{Name: "n1", Store: disk}})
 	if err == nil {
 		err = core.Start()
 	}
@@ -532,9 +533,9 @@ func BenchmarkReadBack(b *testing.B) {
 	slices.Sort(took)
 	b.ReportMetric(float64(took[len(took)/2].Nanoseconds()), "p50-ns")
 	b.ReportMetric(float64(took[len(took)*99/100].Nanoseconds()), "p99-ns")
-	late, all := 0.0, 0.0
+	late, all, buckets := 0.0, 0.0, core.Stats().ReadBackBuckets()
 	for i, n := range readBacks(core) {
-		if n -= before[i]; i >= len(actors.ReadBackBuckets) || actors.ReadBackBuckets[i] > 50e-6 {
+		if n -= before[i]; i >= len(buckets) || buckets[i] > 50e-6 {
 			late += n
 		}
 		all += n

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/link"
+	"muster/actors/shard"
 )
 
 // readOf asks for a user, linearizable.
@@ -33,15 +34,15 @@ func (e *testEdge) text(call uint64) string {
 // A linearizable read waits for the store's word that the shard is led here still. Without it there is no answer but MOVING.
 func TestConfirm(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
-		e, shard := c.edges[0], shardOf("ann")
+		e, id := c.edges[0], shardOf("ann")
 		e.attach("ann", "a1", 1)
 		e.code(e.setClaim("ann", "c", "kept", 0))
-		if text := e.text(e.ask(shard, readOf("ann"))); text != "kept" {
+		if text := e.text(e.ask(id, readOf("ann"))); text != "kept" {
 			t.Fatalf("%q", text)
 		}
 		d.hush(true)
-		read, many := e.ask(shard, readOf("ann")), e.query("ann")
-		plain := e.ask(shard, &link.Ask{What: &link.Ask_User{User: "ann"}})
+		read, many := e.ask(id, readOf("ann")), e.query("ann")
+		plain := e.ask(id, &link.Ask{What: &link.Ask_User{User: "ann"}})
 		pass(time.Minute)
 		if !e.open(read) || !e.open(many) || e.text(plain) != "kept" {
 			t.Fatal("an answer without confirmation, or a default read that waits for one")
@@ -57,27 +58,27 @@ func TestConfirm(t *testing.T) {
 			t.Fatalf("%v", rows)
 		}
 
-		read, many = e.ask(shard, readOf("ann")), e.query("ann")
+		read, many = e.ask(id, readOf("ann")), e.query("ann")
 		synctest.Wait()
 		for _, done := range d.hush(true) {
-			done(ErrNotLeader)
+			done(shard.ErrNotLeader)
 		}
 		e.unconfirmed(read, many)
 
 		for _, reopen := range []bool{false, true} { // what was asked in one term says nothing in the next
-			read, many = e.ask(shard, readOf("ann")), e.query("ann")
+			read, many = e.ask(id, readOf("ann")), e.query("ann")
 			synctest.Wait()
-			d.lose(shard, reopen)
+			d.lose(id, reopen)
 			for _, done := range d.hush(true) {
 				done(nil)
 			}
 			e.unconfirmed(read, many)
 		}
 
-		for range maxConfirming {
-			e.ask(shard, readOf("ann"))
+		for range shard.MaxConfirming {
+			e.ask(id, readOf("ann"))
 		}
-		if code := e.code(e.ask(shard, readOf("ann"))); code != link.Code_BUSY {
+		if code := e.code(e.ask(id, readOf("ann"))); code != link.Code_BUSY {
 			t.Fatalf("over the bound: %v", code)
 		}
 	})

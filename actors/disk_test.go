@@ -12,6 +12,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/shard"
 )
 
 // disk is a Store that commits when it is told to, refuses what it is told to refuse, and
@@ -42,33 +43,33 @@ type diskShard struct {
 
 type proposed struct {
 	seq    uint64
-	writes []Write
+	writes []row.Write
 }
 
-func (d *disk) Propose(shard uint32, term, seq uint64, at int64, writes []Write) error {
+func (d *disk) Propose(id uint32, term, seq uint64, at int64, writes []row.Write) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	s := &d.shards[shard]
+	s := &d.shards[id]
 	switch {
 	case s.term != term:
-		return ErrNotLeader
+		return shard.ErrNotLeader
 	case d.fail != nil:
 		return d.fail
-	case seq != s.seq+1 || at < s.at && s.at-at < jump.Milliseconds() || len(writes) == 0:
+	case seq != s.seq+1 || at < s.at && s.at-at < time.Minute.Milliseconds() || len(writes) == 0:
 		panic("a proposal out of order, before its time or of nothing")
 	}
 	if s.seq, s.at = seq, at; d.drops != nil {
-		writes = slices.DeleteFunc(slices.Clone(writes), func(w Write) bool { return bytes.HasPrefix(w.Key, d.drops) })
+		writes = slices.DeleteFunc(slices.Clone(writes), func(w row.Write) bool { return bytes.HasPrefix(w.Key, d.drops) })
 	}
 	s.flying = append(s.flying, proposed{seq, writes})
 	switch {
 	case d.held && d.hasty:
-		d.node.Committed(shard, term, seq, s.index)
+		d.node.Committed(id, term, seq, s.index)
 	case d.held:
 	case d.delay > 0:
-		time.AfterFunc(d.delay, func() { d.commit(shard, term, seq) })
+		time.AfterFunc(d.delay, func() { d.commit(id, term, seq) })
 	default:
-		d.commitLocked(shard, seq)
+		d.commitLocked(id, seq)
 	}
 	return nil
 }
@@ -170,7 +171,7 @@ func (d *disk) hush(on bool) (asked []func(error)) {
 }
 
 // put changes a row behind the shard's back.
-func (d *disk) put(shard uint32, w Write) { d.shards[shard].rows.Write(w) }
+func (d *disk) put(shard uint32, w row.Write) { d.shards[shard].rows.Write(w) }
 
 // jump moves the latest time committed.
 func (d *disk) jump(shard uint32, at time.Time) {
@@ -202,9 +203,7 @@ func onDisk(t *testing.T, edges int, cfg Config, f func(*cluster, *disk)) {
 
 // crash makes the next step of a user panic, if it is resident.
 func (c *cluster) crash(user string) {
-	c.node.post(shardOf(user), &request{done: func(error) {}, do: func(s *shardActor, _ time.Time) {
-		if a := s.users[presence.Key{App: app, User: user}]; a != nil {
-			*a.user() = presence.User{}
-		}
-	}})
+	c.node.Do(shardOf(user), func(s *shard.Shard, now time.Time) {
+		*c.node.users[s.ID].Peek(presence.Key{App: app, User: user}, now) = presence.User{}
+	}, func(error) {})
 }

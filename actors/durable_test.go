@@ -12,6 +12,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/shard"
 )
 
 func (e *testEdge) code(call uint64) link.Code {
@@ -114,10 +115,12 @@ func TestGate(t *testing.T) {
 			t.Error("something waits still")
 		}
 		pass(3 * time.Second)
-		for _, s := range c.node.shards {
-			if len(s.commitQueues)+len(s.inFlight)+len(s.uncommittedRows)+len(s.lazy) != 0 {
-				t.Errorf("shard %d keeps %d commit queues, %d proposals", s.shard, len(s.commitQueues), len(s.inFlight))
-			}
+		for id := range uint32(link.Shards) {
+			c.node.inTurn(id, func(s *shard.Shard) {
+				if st := s.Storage.Status(); st.Queues+st.InFlight+st.UncommittedRows != 0 || s.On.Lazy[0].HasLazyWrites() {
+					t.Errorf("shard %d keeps %+v", id, st)
+				}
+			})
 		}
 	})
 }
@@ -144,10 +147,10 @@ func TestLostTerm(t *testing.T) {
 		if code := e.code(e.attach("ann", "a1", 2)); code != link.Code_MOVING {
 			t.Errorf("who came: %v", code)
 		}
-		if _, _, err := c.node.ReadEvents(shardOf("ann"), 0, 1); err != ErrNotLeader {
+		if _, _, err := c.node.ReadEvents(shardOf("ann"), 0, 1); err != shard.ErrNotLeader {
 			t.Error(err)
 		}
-		if err := c.node.SetHookCursor(shardOf("ann"), 1, nil); err != ErrNotLeader {
+		if err := c.node.SetHookCursor(shardOf("ann"), 1, nil); err != shard.ErrNotLeader {
 			t.Error(err)
 		}
 		d.hold(false)
@@ -200,7 +203,7 @@ func TestNoRoom(t *testing.T) {
 		epoch := e.answer(call).GetActed().Published.Epoch
 		e.got(`10: 1 "one"`)
 		before := d.count(row.AllOnline())
-		d.refuse(fmt.Errorf("disk: %w", ErrNoRoom))
+		d.refuse(fmt.Errorf("disk: %w", shard.ErrNoRoom))
 		for i := range 3 {
 			for _, user := range []string{"ann", "carl"} { // of different shards
 				e.code(e.setClaim(user, "c", "kept", 0))
@@ -252,7 +255,7 @@ func TestNoRoomKeepsRows(t *testing.T) {
 		}
 		w.saw("wendy>ann: dnd kept")
 		pass(5 * time.Second)
-		d.refuse(ErrNoRoom)
+		d.refuse(shard.ErrNoRoom)
 		e.detach("ann", "a1", 1, link.Cause_BYE) // leaves a marker to be written
 		w.saw("wendy>ann: offline kept")
 		pass(5 * time.Second)
@@ -283,7 +286,7 @@ func TestNoRoomInFlight(t *testing.T) {
 			d.hold(true)
 			call := e.setClaim("ann", "c", "one", 0)
 			synctest.Wait()
-			d.refuse(ErrNoRoom)
+			d.refuse(shard.ErrNoRoom)
 			if code := e.code(e.setClaim("ann", "c", "two", 0)); code != link.Code_UNAVAILABLE {
 				t.Fatal(code)
 			}
@@ -312,7 +315,7 @@ func TestNoRoomToEnd(t *testing.T) {
 			t.Fatal(code)
 		}
 		w.saw("wendy>ann: online", "wendy>ann: dnd kept")
-		d.refuse(ErrNoRoom)
+		d.refuse(shard.ErrNoRoom)
 		pass(20 * time.Minute)
 		if n := c.node.Stats().Spawned.Load(); n > 200 {
 			t.Errorf("%d activations", n)
@@ -338,7 +341,7 @@ func TestNoRoomToComeAndGo(t *testing.T) {
 		e.detach("ann", "a1", 1, link.Cause_BYE)
 		pass(time.Minute)
 		w.saw("wendy>ann: online", "wendy>ann: dnd kept", "wendy>ann: offline kept")
-		d.refuse(ErrNoRoom)
+		d.refuse(shard.ErrNoRoom)
 		pass(20 * time.Minute)
 		for conn := uint64(2); conn < 6; conn++ {
 			if code := e.code(e.attach("ann", "a2", conn)); code != link.Code_OK {
@@ -365,20 +368,20 @@ func TestNoRoomToComeAndGo(t *testing.T) {
 func TestBusy(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e := c.edges[0]
-		d.refuse(ErrBusy)
+		d.refuse(shard.ErrBusy)
 		var calls []uint64
-		for i := range maxInFlight + 5 {
+		for i := range shard.MaxInFlight + 5 {
 			calls = append(calls, e.setClaim("ann", fmt.Sprint("c", i%8), fmt.Sprint(i), 0))
 		}
 		synctest.Wait()
 		for i, call := range calls {
-			if over := i >= maxInFlight; over && e.code(call) != link.Code_BUSY || !over && !e.open(call) {
+			if over := i >= shard.MaxInFlight; over && e.code(call) != link.Code_BUSY || !over && !e.open(call) {
 				t.Fatalf("%d: %v", i, e.answer(call))
 			}
 		}
 		d.refuse(nil)
 		pass(2 * time.Second)
-		for i, call := range calls[:maxInFlight] {
+		for i, call := range calls[:shard.MaxInFlight] {
 			if code := e.code(call); code != link.Code_OK {
 				t.Fatalf("%d: %v", i, code)
 			}
@@ -410,12 +413,12 @@ func TestUnderWay(t *testing.T) {
 					t.Fatalf("%d: %v", i, e.answer(call))
 				}
 			}
-			if len(taken) < 60 || len(taken) > maxBytesInFlight/15_000+1 || busy != 100-len(taken) {
+			if len(taken) < 60 || len(taken) > shard.MaxBytesInFlight/15_000+1 || busy != 100-len(taken) {
 				t.Fatalf("%d are under way, %d refused", len(taken), busy)
 			}
 			end()
 			pass(2 * time.Second)
-			if n := c.node.bytesInFlight.all.Load(); n != 0 {
+			if n := c.node.writeStatus(0).NodeBytes; n != 0 {
 				t.Fatalf("%d bytes are left under way", n)
 			}
 			for _, call := range taken {
@@ -469,12 +472,11 @@ func TestShardTime(t *testing.T) {
 		pass(time.Second)
 		e.attach("ann", "a1", 1)
 		e.code(e.setClaim("ann", "c", "kept", 0))
-		s := c.node.shards[shard]
-		if now := s.now(); now.Before(ahead) {
+		if now := c.node.shardTime(shard); now.Before(ahead) {
 			t.Fatalf("%v, committed was %v", now, ahead)
 		}
 		pass(100 * time.Minute)
-		if off := s.now().Sub(c.node.clock.Now()); off != 0 {
+		if off := time.Until(c.node.shardTime(shard)); off != 0 {
 			t.Fatalf("still %v ahead", off)
 		}
 	})
@@ -488,7 +490,7 @@ func TestUnreadableRow(t *testing.T) {
 			onDisk(t, 2, Config{}, func(c *cluster, d *disk) {
 				e, w := c.edges[0], c.edges[1]
 				key := row.ProfileKey(presence.Key{App: app, User: "ann"})
-				d.put(shardOf("ann"), Write{Key: key, Value: value})
+				d.put(shardOf("ann"), row.Write{Key: key, Value: value})
 				w.watch("wendy", "ann", "bob")
 				if code := e.code(e.attach("ann", "a1", 1)); code != link.Code_BUSY {
 					t.Fatal(code)
@@ -502,7 +504,7 @@ func TestUnreadableRow(t *testing.T) {
 				if s := c.node.Stats(); s.Panics.Load() != 0 || s.Parked.Load() < 2 {
 					t.Errorf("%d panics, parked %d times", s.Panics.Load(), s.Parked.Load())
 				}
-				d.put(shardOf("ann"), Write{Key: key})
+				d.put(shardOf("ann"), row.Write{Key: key})
 				pass(2 * time.Minute)
 				w.saw("wendy>ann: online")
 			})
@@ -515,12 +517,12 @@ func TestUnreadableRow(t *testing.T) {
 func TestUnreadableShard(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e, shard := c.edges[0], shardOf("ann")
-		d.put(shard, Write{Key: row.CountersKey(), Value: []byte{200}})
+		d.put(shard, row.Write{Key: row.CountersKey(), Value: []byte{200}})
 		d.lose(shard, true)
-		if code := e.code(e.setClaim("ann", "c", "no", 0)); code != link.Code_MOVING || c.node.terms[shard].Load() != 0 {
+		if code := e.code(e.setClaim("ann", "c", "no", 0)); code != link.Code_MOVING || c.node.Serves(shard) {
 			t.Fatal(code)
 		}
-		d.put(shard, Write{Key: row.CountersKey()})
+		d.put(shard, row.Write{Key: row.CountersKey()})
 		d.lose(shard, true)
 		if code := e.code(e.setClaim("ann", "c", "yes", 0)); code != link.Code_OK {
 			t.Fatal(code)
@@ -546,7 +548,7 @@ func TestHookCursorWaits(t *testing.T) {
 		go func() { done <- c.node.SetHookCursor(5, 78, nil) }()
 		synctest.Wait()
 		d.lose(5, true)
-		if err := <-done; err != ErrNotLeader {
+		if err := <-done; err != shard.ErrNotLeader {
 			t.Fatal(err)
 		}
 		d.hold(false)
@@ -572,10 +574,10 @@ func TestFlush(t *testing.T) {
 		if n := d.count(row.AllOnline()); n != 1 {
 			t.Fatalf("%d markers are stored", n)
 		}
-		d.refuse(ErrNoRoom)
+		d.refuse(shard.ErrNoRoom)
 		e.detach("ann", "a1", 1, link.Cause_BYE)
 		synctest.Wait()
-		if err := c.node.Flush(context.Background()); !errors.Is(err, ErrNoRoom) {
+		if err := c.node.Flush(context.Background()); !errors.Is(err, shard.ErrNoRoom) {
 			t.Fatalf("without room: %v", err)
 		}
 	})

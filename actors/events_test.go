@@ -8,13 +8,14 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/shard"
 )
 
 // What the webhook has refused for a day can be sent again.
 func TestLettersAreSentAgain(t *testing.T) {
 	pc := presence.DefaultConfig()
 	pc.Events = true
-	onDisk(t, 1, Config{Presence: &pc, EventsKept: time.Hour}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Presence: &pc, Config: shard.Config{EventsKept: time.Hour}}, func(c *cluster, d *disk) {
 		e, shard := c.edges[0], shardOf("ann")
 		e.attach("ann", "a1", 1)
 		pass(3 * time.Second)
@@ -44,8 +45,8 @@ func TestEventAheadOfItsCommit(t *testing.T) {
 	pc.Events = true
 	onDisk(t, 1, Config{Presence: &pc}, func(c *cluster, d *disk) {
 		e := c.edges[0]
-		d.put(5, Write{Key: row.EventKey(1), Value: row.EncodeEvent(&row.StoredEvent{
-			Key: presence.Key{App: app, User: "ann"}, Generation: 1, Event: presence.Event{Type: "user.online", At: time.Now(), JSON: "{}"}})})
+		d.put(5, row.Write{Key: row.EventKey(1), Value: row.EncodeEvent(&row.Event{
+			App: app, User: "ann", Generation: 1, Type: "user.online", At: time.Now().UnixMilli(), Json: "{}"})})
 		call := e.ask(5, &link.Ask{What: &link.Ask_Events{Events: &link.EventsPage{Limit: 10}}})
 		synctest.Wait()
 		a := e.answer(call).GetAnswer()

@@ -7,6 +7,7 @@ import (
 	"muster/actors"
 	"muster/actors/actorstest"
 	"muster/actors/link"
+	"muster/actors/shard"
 )
 
 // An edgeEnd is the edge's end of a link: it is given the handle to send by, beats that say what the core leads, and
@@ -29,7 +30,7 @@ func (e edgeEnd) Down(m *link.Down) {
 // A core with all shards, whose rows are in memory, and a command to one of its users over a link.
 func Example() {
 	rows := &actorstest.Memory{}
-	core, err := actors.New(actors.Config{Name: "core-1", Store: rows})
+	core, err := actors.New(actors.Config{Config: shard.Config{Name: "core-1", Store: rows}})
 	if err != nil {
 		log.Fatal(err)
 	}

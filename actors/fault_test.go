@@ -5,9 +5,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"muster/actors/core"
+	"muster/actors/internal/presencehost"
 	"muster/actors/link"
 	"muster/actors/occupancy"
 	"muster/actors/presence"
+	"muster/actors/shard"
 )
 
 // A failing activation takes nobody with it; its edges announce it, watchers see nothing.
@@ -64,7 +67,7 @@ func TestParking(t *testing.T) {
 		}
 		explain := e.ask(shardOf("ann"), &link.Ask{What: &link.Ask_Explain{Explain: &link.Explain{User: "ann"}}})
 		synctest.Wait()
-		if x := decode[Explained](t, e.answer(explain).GetAnswer().GetJson()); x.ParkedTill.IsZero() || x.Resident {
+		if x := decode[presencehost.Explanation](t, e.answer(explain).GetAnswer().GetJson()); x.ParkedTill.IsZero() || x.Resident {
 			t.Fatalf("explain: %+v", x)
 		}
 		pass(31 * time.Second)
@@ -74,12 +77,12 @@ func TestParking(t *testing.T) {
 		}
 		hide()
 		w.saw("wendy>ann: offline")
-		if n := len(c.node.shards[shardOf("ann")].failures); n != 0 {
-			pass(time.Minute)
-			if n = len(c.node.shards[shardOf("ann")].failures); n != 0 {
-				t.Fatalf("%d failures are remembered", n)
+		pass(time.Minute)
+		c.node.inTurn(shardOf("ann"), func(s *shard.Shard) {
+			if _, failed := s.Failed(core.Actor{Key: core.Key{App: app, User: "ann"}}); failed {
+				t.Error("the failures are remembered")
 			}
-		}
+		})
 	})
 }
 
@@ -91,13 +94,20 @@ func TestShardActorPanics(t *testing.T) {
 		w.watch("wendy", "ann")
 		e.attach("ann", "a1", 1)
 		w.saw("wendy>ann: online")
-		shard := shardOf("ann")
-		s := c.node.shards[shard]
-		term := c.node.terms[shard].Load()
-		s.core = nil
+		id := shardOf("ann")
+		var term, got uint64
+		c.node.inTurn(id, func(s *shard.Shard) {
+			term = s.Term()
+			handle := s.On.Message[0]
+			s.On.Message[0] = func(*link.Up, time.Time) bool {
+				s.On.Message[0] = handle
+				panic("as the test asks")
+			}
+		})
 		e.status("ann", "a1", 1, presence.DND, "")
 		w.saw()
-		if got := c.node.terms[shard].Load(); got != term || c.node.Stats().Reopened.Load() != 1 {
+		if !c.node.inTurn(id, func(s *shard.Shard) { got = s.Term() }) || got != term ||
+			c.node.Stats().Reopened.Load() != 1 {
 			t.Fatalf("term %d after %d, reopened %d", got, term, c.node.Stats().Reopened.Load())
 		}
 		e.status("ann", "a1", 1, presence.DND, "")
@@ -116,9 +126,7 @@ func TestOutletIsCut(t *testing.T) {
 		e, w := c.edges[0], c.edges[1]
 		w.watch("wendy", "ann")
 		w.saw()
-		for i := range c.node.outlets {
-			c.node.outlets[i].Load().cut()
-		}
+		c.node.Mute()
 		call := e.attach("ann", "a1", 1)
 		w.saw()
 		if e.answer(call) != nil {
@@ -285,8 +293,9 @@ func TestRoomRepair(t *testing.T) {
 		f.heard("desk: +ann ~ - of 2")
 
 		k := presence.Key{App: app, User: "desk"}
-		s := c.node.shards[link.ShardOf(app, link.KindRoom, "desk")]
-		s.rooms[k].room().Room = &occupancy.Room{}
+		c.node.inTurn(link.ShardOf(app, link.KindRoom, "desk"), func(s *shard.Shard) {
+			*c.node.rooms[s.ID].Room(k) = occupancy.Room{}
+		})
 		c.pipes[0].Dial() // the announcement makes it panic
 		pass(4 * time.Second)
 		e.heard("desk: +ann,bob ~ - of 2 all")
@@ -305,8 +314,7 @@ func TestFaultsOnTopOfEachOther(t *testing.T) {
 		w.watch("wendy", "ann")
 		e.attach("ann", "a1", 1)
 		w.saw("wendy>ann: online")
-		c.node.shards[shardOf("ann")].core = nil
-		c.node.post(shardOf("ann"), presence.Cluster{})
+		c.node.panicShard(shardOf("ann"))
 		w.saw()
 		c.crash("ann")
 		c.pipes[0].DropDown(1)
@@ -331,8 +339,7 @@ func TestInvisibleOutlivesPanics(t *testing.T) {
 		c.crash("ann")
 		e.act("ann", &link.Act{What: &link.Act_Revoke{Revoke: &link.Revoke{Before: 1}}})
 		pass(time.Minute)
-		c.node.shards[shardOf("ann")].core = nil
-		c.node.post(shardOf("ann"), presence.Cluster{})
+		c.node.panicShard(shardOf("ann"))
 		pass(time.Minute)
 		w.saw()
 		if s := c.node.Stats(); s.Panics.Load() != 2 {

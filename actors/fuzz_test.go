@@ -9,7 +9,7 @@ import (
 
 	"muster/actors/actorstest"
 	"muster/actors/link"
-	"muster/actors/presence"
+	"muster/actors/shard"
 )
 
 // Bodies that are absent, and lists with absent members.
@@ -83,7 +83,7 @@ func FuzzUp(f *testing.F) {
 		}
 	}
 	rows := &actorstest.Memory{}
-	n, err := New(Config{Name: "n1", Store: rows})
+	n, err := New(Config{Config: shard.Config{Name: "n1", Store: rows}})
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -127,13 +127,4 @@ func home(m *link.Up) uint32 {
 		return link.ShardOf(b.Room.GetApp(), link.KindRoom, b.Room.GetRoom())
 	}
 	return m.GetShard() % link.Shards
-}
-
-// A shard actor ignores what it does not know.
-func TestUnknownMessage(t *testing.T) {
-	inBubble(t, 1, Config{}, func(c *cluster) {
-		c.node.post(0, "?")
-		c.node.post(0, presence.Key{})
-		c.edges[0].saw()
-	})
 }

@@ -18,6 +18,7 @@ import (
 	"muster/actors/actorstest"
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/shard"
 	"muster/clients/wire"
 )
 
@@ -566,4 +567,36 @@ func decode[T any](t testing.TB, doc string) (v T) {
 		t.Fatalf("%v: %s", err, doc)
 	}
 	return v
+}
+
+// inTurn runs f in a shard's turn and waits for it. It reports false if the shard is closed.
+func (n *Node) inTurn(id uint32, f func(s *shard.Shard)) bool {
+	open := make(chan bool, 1)
+	n.Do(id, func(s *shard.Shard, _ time.Time) {
+		f(s)
+		open <- true
+	}, func(error) { open <- false })
+	return <-open
+}
+
+// panicShard makes an open shard panic.
+func (n *Node) panicShard(id uint32) {
+	n.Do(id, func(*shard.Shard, time.Time) { panic("as the test asks") }, func(error) {})
+}
+
+// stall keeps a shard from reading its mailbox for some time.
+func (n *Node) stall(id uint32, d time.Duration) {
+	n.Do(id, func(*shard.Shard, time.Time) { time.Sleep(d) }, func(error) {})
+}
+
+// shardTime returns the time of an open shard.
+func (n *Node) shardTime(id uint32) (now time.Time) {
+	n.inTurn(id, func(s *shard.Shard) { now = s.Now() })
+	return now
+}
+
+// writeStatus returns the state of a shard's writes, which is zero if it is closed.
+func (n *Node) writeStatus(id uint32) (status shard.Status) {
+	n.inTurn(id, func(s *shard.Shard) { status = s.Storage.Status() })
+	return status
 }

@@ -11,6 +11,8 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/row/userrow"
+	"muster/actors/shard"
 )
 
 // strict refuses what the engine would: a command of more than 1 MiB.
@@ -18,7 +20,7 @@ type strict struct{ *disk }
 
 var errLarge = errors.New("a command holds at most 1 MiB")
 
-func (s *strict) Propose(shard uint32, term, seq uint64, at int64, writes []Write) error {
+func (s *strict) Propose(shard uint32, term, seq uint64, at int64, writes []row.Write) error {
 	n := 32
 	for _, w := range writes {
 		n += 8 + len(w.Key) + len(w.End) + len(w.Value)
@@ -67,7 +69,7 @@ func TestEraseMany(t *testing.T) {
 		for i := range 10_000 {
 			records = append(records, presence.RelationSet{Other: fmt.Sprintf("0198f3c2-5a10-7d3e-9c41-%012d", i), Relation: presence.RelationBlockedBy})
 		}
-		var p row.Profile
+		var p userrow.Profile
 		for _, w := range p.Append(nil, ann, records) {
 			d.put(shardOf(ann.User), w)
 		}
@@ -92,7 +94,7 @@ func TestManyEventsWaitForRoom(t *testing.T) {
 				all = append(all, u)
 			}
 		}
-		d.refuse(ErrNoRoom)
+		d.refuse(shard.ErrNoRoom)
 		for i, u := range all {
 			e.attach(u, u, uint64(i+1))
 		}
@@ -120,11 +122,11 @@ func TestExpiryWaitsForRoom(t *testing.T) {
 		if c.node.Stats().Users.Load() != 0 {
 			t.Fatal("resident")
 		}
-		d.refuse(ErrNoRoom)
+		d.refuse(shard.ErrNoRoom)
 		pass(20 * time.Minute)
 		d.refuse(nil)
 		pass(2 * time.Hour)
-		if n := d.count(row.Entries(presence.Key{App: app, User: "ann"}, 0, 1<<60)); n != 0 {
+		if n := d.count(userrow.Entries(presence.Key{App: app, User: "ann"}, 0, 1<<60)); n != 0 {
 			t.Errorf("%d entries are left hours after their end", n)
 		}
 	})

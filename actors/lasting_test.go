@@ -15,6 +15,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/row"
+	"muster/actors/shard"
 	"muster/clients/wire"
 )
 
@@ -249,7 +250,7 @@ func TestRefusedMessageLeavesEarlierOnes(t *testing.T) {
 		e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{}}}))
 		d.hold(true)
 		first := send("1")
-		d.refuse(ErrNoRoom)
+		d.refuse(shard.ErrNoRoom)
 		send("2")
 		look := e.roomAct("", room, history) // reads the room back, and writes nothing
 		look.Id = nil

@@ -7,9 +7,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"muster/actors/internal/lobbyhost"
 	"muster/actors/link"
 	"muster/actors/lobby"
 	"muster/actors/row"
+	"muster/actors/shard"
 	"muster/clients/wire"
 )
 
@@ -69,7 +71,7 @@ func TestLobbiesLeaveNothing(t *testing.T) {
 			t.Errorf("%d rows are left, such as %s", len(left), left[0])
 		}
 		stats := &c.node.stats
-		if n, timers := stats.Own.Load(), d.count(row.ExpiredBy(1<<50)); n != 0 || timers != 0 {
+		if n, timers := stats.Durable.Load(), d.count(row.ExpiredBy(1<<50)); n != 0 || timers != 0 {
 			t.Errorf("%d actors and %d timers are left", n, timers)
 		}
 		if n := stats.Lobbies[lobby.Forgotten].Load(); n != lobbies {
@@ -158,12 +160,12 @@ func TestCrowdedLobby(t *testing.T) {
 		pass(time.Second)
 		d.hold(true)
 		var calls []uint64
-		for i := range maxJoins + 10 {
+		for i := range lobbyhost.MaxJoins + 10 {
 			calls = append(calls, e.orders(fmt.Sprint("user", i), room, join))
 		}
 		calls = append(calls, e.orders("bob", room, join))
 		var last uint64
-		for i := range maxInFlight {
+		for i := range shard.MaxInFlight {
 			last = e.orders("ann", room, fmt.Sprintf(`"lobby.seat":{"data":{"self":{"n":%d}}}`, i))
 		}
 		if e.code(last) != link.Code_BUSY {
@@ -176,7 +178,7 @@ func TestCrowdedLobby(t *testing.T) {
 		for _, call := range calls {
 			codes[e.code(call)]++
 		}
-		if codes[link.Code_OK] != 3 || codes[link.Code_FULL] != maxJoins-1 || codes[link.Code_BUSY] != 10 {
+		if codes[link.Code_OK] != 3 || codes[link.Code_FULL] != lobbyhost.MaxJoins-1 || codes[link.Code_BUSY] != 10 {
 			t.Error(codes)
 		}
 	})
@@ -188,7 +190,7 @@ func TestMessagesGiveWayToJoins(t *testing.T) {
 		e.replied(e.orders("ann", room, patientLobby(3)))
 		d.hold(true)
 		var last uint64
-		for range maxInFlight {
+		for range shard.MaxInFlight {
 			last = e.orders("ann", room, `"send":{"body":1}`)
 		}
 		join := e.orders("bob", room, `"room.join":{}`)

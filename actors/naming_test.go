@@ -8,9 +8,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"muster/actors/internal/presencehost"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/row/userrow"
+	"muster/actors/shard"
 )
 
 // namesAnn are records of users who name ann, and do not know that she should be told: the first release told nobody.
@@ -31,13 +34,13 @@ func namesAnn() map[string]presence.Record {
 // asOld makes the shards as if the first release had begun them.
 func asOld(d *disk) {
 	for shard := range uint32(link.Shards) {
-		d.put(shard, Write{Key: row.NamesToldKey()})
+		d.put(shard, row.Write{Key: row.NamesToldKey()})
 	}
 }
 
 // has stores a record of a user, who has an outbox, too.
 func (d *disk) has(shard uint32, user string, r presence.Record) {
-	var p row.Profile
+	var p userrow.Profile
 	entry := presence.EntryPut{Entry: presence.Entry{Offset: 1, At: time.Now(), Until: time.Now().Add(time.Hour)}}
 	for _, w := range p.Append(nil, presence.Key{App: app, User: user}, []presence.Record{r, entry}) {
 		d.put(shard, w)
@@ -99,7 +102,7 @@ func (e *testEdge) eraseAnn(t *testing.T, d *disk) {
 // The question is answered in parts, each of whole users, and not at all by a shard that has always told who is named.
 func TestWhoNamesInParts(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
-		const users = maxNaming / 2 // of three rows each, or more
+		const users = presencehost.MaxSearched / 2 // of three rows each, or more
 		for i := range users {
 			d.has(0, fmt.Sprintf("u%04d", i), presence.RelationSet{Other: "ann", Relation: presence.RelationTo})
 		}
@@ -118,7 +121,7 @@ func TestWhoNamesInParts(t *testing.T) {
 // While cores are upgraded, one of the first release may lead a shard that was empty before, and tells nobody who is
 // named there.
 func TestWhoNamesAfterAnOlderCore(t *testing.T) {
-	onDisk(t, 1, Config{Records: func() uint8 { return 1 }}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Config: shard.Config{Records: func() uint8 { return 1 }}}, func(c *cluster, d *disk) {
 		pass(5 * time.Second)
 		for user, r := range namesAnn() {
 			shard := shardOf(user)

@@ -3,13 +3,13 @@ package actors
 import (
 	"strings"
 	"testing"
-	"time"
-
 	"testing/synctest"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/internal/presencehost"
 	"muster/actors/link"
 	"muster/actors/presence"
 )
@@ -306,7 +306,7 @@ func TestAsk(t *testing.T) {
 		if s := decode[[]presence.SessionExplained](t, u.GetJson()); len(s) != 1 || s[0].Session != "s1" || len(u.Rows) != 1 || u.Rows[0].View.GetState() != uint32(presence.Online) {
 			t.Errorf("user: %v", u)
 		}
-		x := decode[Explained](t, e.answer(explain).GetAnswer().GetJson())
+		x := decode[presencehost.Explanation](t, e.answer(explain).GetAnswer().GetJson())
 		if !x.Resident || x.State == nil || len(x.State.Sessions) != 1 || x.Watcher != "eve" || len(x.Sees) == 0 || x.Shard != shard {
 			t.Errorf("explain: %+v", x)
 		}

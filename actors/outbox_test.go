@@ -11,9 +11,12 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/internal/presencehost"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/row/userrow"
+	"muster/actors/shard"
 )
 
 // clientID is a UUIDv7 of now.
@@ -72,11 +75,11 @@ func (e *testEdge) got(want ...string) {
 	e.boxes = nil
 }
 
-func (e *testEdge) outbox(user string) OutboxState {
+func (e *testEdge) outbox(user string) presencehost.OutboxState {
 	e.t.Helper()
 	call := e.ask(shardOf(user), &link.Ask{What: &link.Ask_Outbox{Outbox: user}})
 	synctest.Wait()
-	return decode[OutboxState](e.t, e.answer(call).GetAnswer().GetJson())
+	return decode[presencehost.OutboxState](e.t, e.answer(call).GetAnswer().GetJson())
 }
 
 // An entry is stored before it is acknowledged and delivered after that; the same id is
@@ -131,7 +134,7 @@ func TestPublish(t *testing.T) {
 		}
 		e.ack("ann", "a1", 2, epoch, 2)
 		pass(3 * time.Second)
-		if n := d.count(row.Entries(presence.Key{App: app, User: "ann"}, 0, 9)); n != 0 {
+		if n := d.count(userrow.Entries(presence.Key{App: app, User: "ann"}, 0, 9)); n != 0 {
 			t.Errorf("%d entries are stored that all have acked", n)
 		}
 		e.reads("ann", "a1", 3, epoch, 2)
@@ -369,7 +372,7 @@ func TestEvents(t *testing.T) {
 	pc := presence.DefaultConfig()
 	pc.Events = true
 	heard := 0
-	onDisk(t, 1, Config{Presence: &pc, EventsKept: time.Hour, OnEvents: func(uint32) { heard++ }}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Presence: &pc, Config: shard.Config{EventsKept: time.Hour, OnEvents: func(uint32) { heard++ }}}, func(c *cluster, d *disk) {
 		e, shard := c.edges[0], shardOf("ann")
 		ask := func(after uint64, wait bool) uint64 {
 			return e.ask(shard, &link.Ask{What: &link.Ask_Events{Events: &link.EventsPage{After: after, Limit: 10, Wait: wait}}})
@@ -597,7 +600,7 @@ func TestContactsAndNotify(t *testing.T) {
 // Over 1,024 ids of one sender the oldest goes, and is refused from then on.
 func TestOldestID(t *testing.T) {
 	var m movable
-	onDisk(t, 1, Config{Clock: m.now}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Config: shard.Config{Clock: m.now}}, func(c *cluster, d *disk) {
 		e := c.edges[0]
 		e.reads("ann", "a1", 1, 0, 0)
 		synctest.Wait()
@@ -647,7 +650,7 @@ func TestPurge(t *testing.T) {
 		if s := e.outbox("ann"); s.Entries != 0 || s.Epoch != "0000000000000007" {
 			t.Fatalf("%+v", s)
 		}
-		if n := d.count(row.Entries(presence.Key{App: app, User: "ann"}, 0, 99)); n != 0 {
+		if n := d.count(userrow.Entries(presence.Key{App: app, User: "ann"}, 0, 99)); n != 0 {
 			t.Errorf("%d entries are stored", n)
 		}
 		call := e.publish("ann", clientID(9), "9")

@@ -15,6 +15,8 @@ import (
 	"muster/actors/actorstest"
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/actors/shard"
 )
 
 // commons are the rows of all shards, which all nodes share, and who leads. What a leader proposes is
@@ -41,17 +43,17 @@ type member struct {
 	late time.Duration        // its clock is so much behind what was committed
 }
 
-func (c *member) Propose(shard uint32, term, seq uint64, _ int64, writes []Write) error {
+func (c *member) Propose(id uint32, term, seq uint64, _ int64, writes []row.Write) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	l := &c.leads[shard]
-	if l.core != c || c.term[shard] != term {
-		return ErrNotLeader
+	l := &c.leads[id]
+	if l.core != c || c.term[id] != term {
+		return shard.ErrNotLeader
 	}
-	c.rows[shard].Write(writes...)
+	c.rows[id].Write(writes...)
 	l.index++
 	if node := c.node.Load(); node != nil {
-		node.Committed(shard, term, seq, l.index)
+		node.Committed(id, term, seq, l.index)
 	}
 	return nil
 }
@@ -63,11 +65,11 @@ func (c *member) Scan(shard uint32, from, to []byte, visit func(key, value []byt
 }
 
 // Confirm knows at once who leads.
-func (c *member) Confirm(shard uint32, done func(error)) {
+func (c *member) Confirm(id uint32, done func(error)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.leads[shard].core != c {
-		done(ErrNotLeader)
+	if c.leads[id].core != c {
+		done(shard.ErrNotLeader)
 		return
 	}
 	done(nil)
@@ -154,16 +156,16 @@ func inParty(t *testing.T, cores, edges int, cfg Config, f func(*party)) {
 func (p *party) start(c *member) {
 	cfg := p.cfg
 	cfg.Name, cfg.Store, cfg.Logger = c.name, c, slog.New(slog.DiscardHandler)
-	cfg.Route = func(shard uint32, m *link.Up) error {
+	cfg.Route = func(id uint32, m *link.Up) error {
 		p.commons.mu.Lock()
-		to := p.leads[shard].core
+		to := p.leads[id].core
 		p.commons.mu.Unlock()
 		if to == nil {
-			return ErrNotLeader
+			return shard.ErrNotLeader
 		}
 		node := to.node.Load()
 		if node == nil {
-			return ErrNotLeader
+			return shard.ErrNotLeader
 		}
 		p.mu.Lock()
 		post := p.post
@@ -347,11 +349,7 @@ func (p *party) later(d time.Duration, f func()) {
 // die ends a core as kill -9 does. Its shards are led by others, in turn, some time later.
 func (p *party) die(c *member, failover time.Duration) {
 	node := c.node.Load()
-	for i := range node.outlets {
-		if out := node.outlets[i].Load(); out != nil {
-			out.cut()
-		}
-	}
+	node.Mute()
 	var lost []uint32
 	p.commons.mu.Lock()
 	for shard := range p.leads {

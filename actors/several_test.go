@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/shard"
 )
 
 func crowd(n int) (all []string) {
@@ -78,15 +80,13 @@ func (p *party) quiet() {
 // sums adds up what the shards count, wherever they are led.
 func (p *party) sums() map[string]uint64 {
 	all := map[string]uint64{}
-	for shard := range uint32(link.Shards) {
-		done := make(chan struct{})
-		p.leader(shard).node.Load().post(shard, &request{done: func(error) { close(done) }, do: func(s *shardActor, _ time.Time) {
-			for k, v := range s.askCounts("") {
+	for id := range uint32(link.Shards) {
+		n := p.leader(id).node.Load()
+		n.inTurn(id, func(*shard.Shard) {
+			for k, v := range n.users[id].Counts("") {
 				all[k] += v
 			}
-			close(done)
-		}})
-		<-done
+		})
 	}
 	return all
 }
@@ -390,7 +390,9 @@ func TestHandOverUnheard(t *testing.T) {
 
 // A core's machine has slept: its clock is right at once, and no edge was late for that.
 func TestSlept(t *testing.T) {
-	inParty(t, 2, 2, Config{}, func(p *party) {
+	var slept atomic.Int64
+	clock := func() time.Time { return time.Now().Add(time.Duration(slept.Load())) }
+	inParty(t, 2, 2, Config{Config: shard.Config{Clock: clock}}, func(p *party) {
 		e, w := p.edges[0], p.edges[1]
 		all := crowd(20)
 		for _, u := range all {
@@ -400,9 +402,9 @@ func TestSlept(t *testing.T) {
 		pass(3 * time.Second)
 		p.clearLogs()
 		n := p.cores[0].node.Load()
-		n.clock.offset.Add(int64(-8 * time.Hour))
+		slept.Store(int64(8 * time.Hour))
 		pass(5 * time.Second)
-		if off := time.Until(n.clock.Now()); off != 0 {
+		if off := p.leader(0).node.Load().shardTime(0).Sub(clock()); off != 0 {
 			t.Errorf("%v off", off)
 		}
 		if n := n.Stats().Unreachable.Load(); n != 0 {
@@ -491,25 +493,25 @@ func TestHandOverInVain(t *testing.T) {
 		p.attach(e, "ann", "s-ann")
 		pass(5 * time.Second)
 		p.leave(e, "ann", "s-ann", link.Cause_SILENCE)
-		shard := shardOf("ann")
-		from := p.leader(shard)
+		id := shardOf("ann")
+		from := p.leader(id)
 		i := slices.Index(p.cores, from)
 		to, other := p.cores[(i+1)%3], p.cores[(i+2)%3]
-		p.announceMove(shard, to)
-		p.hand(shard, other) // it went elsewhere
+		p.announceMove(id, to)
+		p.hand(id, other) // it went elsewhere
 		p.attach(w, "ann", "s-ann")
 		p.leave(w, "ann", "s-ann", link.Cause_BYE)
 		w.saw("e1>ann: online", "e1>ann: offline")
 		p.truth.lost("ann", "s-ann", 0, 0)
 		pass(2500 * time.Millisecond) // its marker is written
-		other.node.Load().Closed(shard, p.term[shard])
-		to.lead(shard)
+		other.node.Load().Closed(id, p.term[id])
+		to.lead(id)
 		pass(time.Second)
 		w.saw()
 		if n := p.sums(); n["online"]+n["detached"] != 0 {
 			t.Fatalf("%v", n)
 		}
-		if err := p.cores[i].node.Load().Leaving(context.Background(), shard, nil); err != ErrNotLeader {
+		if err := p.cores[i].node.Load().Leaving(context.Background(), id, nil); err != shard.ErrNotLeader {
 			t.Fatal(err)
 		}
 	})

@@ -9,10 +9,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/row/userrow"
+	"muster/actors/shard"
 	"muster/cluster/injected"
 )
 
@@ -54,7 +55,7 @@ func (s *sim) checkSayings() {
 		k := presence.Key{App: app, User: user}
 		span := row.AllButProfile(k)
 		_ = s.disk.Scan(shardOf(user), span.From, span.To, func(key, v []byte) bool {
-			if r, err := row.Decode(k, key, v); err != nil {
+			if r, err := userrow.Decode(key, v); err != nil {
 				s.t.Errorf("%q: %v", key, err)
 			} else if c, ok := r.(presence.ClaimSet); ok && c.Claim.ID == "says" {
 				_, _ = fmt.Sscan(c.Claim.Text, &got)
@@ -164,8 +165,7 @@ func (s *sim) step() {
 func (s *sim) panicShard(shard uint32) {
 	s.note("shard actor %d panics", shard)
 	synctest.Wait()
-	s.node.shards[shard].core = nil
-	s.node.post(shard, presence.Cluster{})
+	s.node.panicShard(shard)
 }
 
 func (s *sim) holdCommits() {
@@ -175,7 +175,7 @@ func (s *sim) holdCommits() {
 }
 
 func (s *sim) refuseCommits() {
-	err := []error{nil, ErrNoRoom, ErrBusy}[s.rng.IntN(3)]
+	err := []error{nil, shard.ErrNoRoom, shard.ErrBusy}[s.rng.IntN(3)]
 	s.note("the store refuses: %v", err)
 	s.disk.refuse(err)
 }
@@ -310,8 +310,7 @@ func TestSim(t *testing.T) {
 
 // state is what a shard waits for, for a failing seed.
 func (s *sim) state(user string) string {
-	actor := s.node.shards[shardOf(user)]
-	q := actor.commitQueues[core.Actor{Key: presence.Key{App: app, User: user}}]
-	return fmt.Sprintf("shard %d open %v full %v seq %d durable %d proposals %d taken %d queue %+v disk %+v", actor.shard, actor.out != nil, actor.full, actor.seq, actor.durable,
-		len(actor.inFlight), actor.taken, q, s.disk.shards[actor.shard].flying)
+	id := shardOf(user)
+	return fmt.Sprintf("shard %d open %v %+v disk %+v", id, s.node.Serves(id), s.node.writeStatus(id),
+		s.disk.shards[id].flying)
 }

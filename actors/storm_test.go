@@ -6,8 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"muster/actors/link"
 	"muster/actors/presence"
 )
@@ -78,21 +76,25 @@ func TestSocketsThatEndAreNoStorm(t *testing.T) {
 	})
 }
 
+// lateBy is more than the normal delay of a tick.
+const lateBy = 600 * time.Millisecond
+
 // A term may end between a tick that came late and its repetition. The next term has its timer all the same.
 func TestLateTickAtTheEndOfATerm(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		shard := shardOf("ann")
-		s, e := c.node.shards[shard], c.edges[0]
+		e := c.edges[0]
 		e.watch("wendy", "ann")
 		e.attach("ann", "a1", 1)
 		e.detach("ann", "a1", 1, link.Cause_GONE)
 		pass(5*time.Second - time.Millisecond)
-		s.mailbox.suspend(true)
-		time.Sleep(time.Millisecond)
+		c.node.stall(shard, lateBy)
+		pass(2 * time.Millisecond)
 		d.lose(shard, false)
-		s.armed = s.armed.Add(-lateness - time.Millisecond)
-		s.mailbox.PostSystemMessage(&actor.ResumeMailbox{})
 		pass(time.Second)
+		if n := c.node.Stats().LateTicks.Load(); n != 1 {
+			t.Fatalf("%d late ticks", n)
+		}
 		d.open(shard)
 		pass(10 * time.Second)
 		e.attach("ann", "a2", 2)
@@ -107,18 +109,16 @@ func TestLateTickAtTheEndOfATerm(t *testing.T) {
 // A tick that comes late reads the inbox before any grace runs out.
 func TestLateTick(t *testing.T) {
 	inBubble(t, 1, Config{}, func(c *cluster) {
-		s := c.node.shards[shardOf("ann")]
 		e := c.edges[0]
 		e.watch("wendy", "ann")
 		e.attach("ann", "a1", 1)
 		e.detach("ann", "a1", 1, link.Cause_GONE)
 		e.saw("wendy>ann: online")
 		pass(5*time.Second - time.Millisecond)
-		s.mailbox.suspend(true)
-		time.Sleep(time.Millisecond) // the timer fires into a mailbox that is not read
+		c.node.stall(shardOf("ann"), lateBy)
+		pass(2 * time.Millisecond) // the timer fires into a mailbox that is not read
 		e.attach("ann", "a1", 2)
-		s.armed = s.armed.Add(-lateness - time.Millisecond) // … for longer than is ordinary
-		s.mailbox.PostSystemMessage(&actor.ResumeMailbox{})
+		pass(lateBy)
 		e.saw()
 		pass(time.Minute)
 		e.saw()

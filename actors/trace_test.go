@@ -10,6 +10,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"muster/actors/link"
+	"muster/actors/shard"
 	"muster/actors/tracing"
 )
 
@@ -17,7 +18,7 @@ import (
 func TestSpanOfLostCommit(t *testing.T) {
 	spans := tracetest.NewSpanRecorder()
 	tracer := tracing.New(sdk.NewTracerProvider(sdk.WithSpanProcessor(spans)), 1, nil)
-	onDisk(t, 1, Config{Tracer: tracer}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Config: shard.Config{Tracer: tracer}}, func(c *cluster, d *disk) {
 		e := c.edges[0]
 		e.attach("ann", "a1", 1)
 		pass(3 * time.Second)

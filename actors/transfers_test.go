@@ -9,7 +9,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/actors/row"
+	"muster/actors/shard"
 )
 
 // A restore starts a new generation. A transfer that was delivered before the backup, but not confirmed, is sent
@@ -24,7 +24,7 @@ func TestTransferIsNotRepeatedAfterRestore(t *testing.T) {
 	for i := 1; shardOf(neighbor) != shardOf("bob"); i++ {
 		neighbor = fmt.Sprint("u", i)
 	}
-	onDisk(t, 1, Config{Route: route}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Config: shard.Config{Route: route}}, func(c *cluster, d *disk) {
 		contact := func(from, to string, action presence.ContactAction) {
 			act := &link.ContactAct{User: to, Action: uint32(action)}
 			c.edges[0].act(from, &link.Act{What: &link.Act_Contact{Contact: act}})
@@ -66,24 +66,4 @@ func TestTransferIsNotRepeatedAfterRestore(t *testing.T) {
 			t.Errorf("%d transfers are still open", n)
 		}
 	})
-}
-
-func TestDedupeGeneration(t *testing.T) {
-	for _, test := range []struct {
-		name                      string
-		sent, origin, floor, want uint64
-	}{
-		{"no restore", 1, 0, 1, 1},
-		{"created before a restore", 9, 1, 1, 1},
-		{"created after a restore", 9, 0, 1, 9},
-		{"an earlier release has raised the floor", 9, 1, 9, 9},
-		{"from a source that was replaced", 5, 1, 9, 5},
-	} {
-		ts := newTransfers()
-		ts.floors[3] = row.Floor{Generation: test.floor}
-		m := &link.Transfer{Source: 3, Generation: test.sent, OriginGeneration: test.origin}
-		if got := ts.dedupeGeneration(m); got != test.want {
-			t.Errorf("%s: got %d, want %d", test.name, got, test.want)
-		}
-	}
 }

@@ -42,7 +42,7 @@ func TestTheVAPIDKeyIsToldWhenItIsDurable(t *testing.T) {
 func TestCursorsOfPushServices(t *testing.T) {
 	var upgraded atomic.Bool
 	onDisk(t, 1, Config{Push: true, Upgraded: upgraded.Load}, func(c *cluster, d *disk) {
-		google := PushEvents{c.node, "google"}
+		google := c.node.PushEvents("google")
 		if err := google.SetHookCursor(5, 7, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -54,7 +54,7 @@ func TestCursorsOfPushServices(t *testing.T) {
 			t.Fatal(err)
 		}
 		own, _ := google.HookCursor(5)
-		other, _ := PushEvents{c.node, "apple"}.HookCursor(5)
+		other, _ := c.node.PushEvents("apple").HookCursor(5)
 		if webhook, _ := c.node.HookCursor(5); own != 8 || other != 0 || webhook != 0 {
 			t.Errorf("cursors %d, %d, %d", own, other, webhook)
 		}

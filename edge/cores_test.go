@@ -21,6 +21,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/shard"
 	"muster/clients/wire"
 	"muster/edge"
 )
@@ -43,17 +44,17 @@ type store struct {
 	waiting []func() // … here, for sync
 }
 
-func (s *store) Propose(shard uint32, term, seq uint64, _ int64, writes []row.Write) error {
+func (s *store) Propose(id uint32, term, seq uint64, _ int64, writes []row.Write) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.terms[shard] != term {
-		return actors.ErrNotLeader
+	if s.terms[id] != term {
+		return shard.ErrNotLeader
 	}
 	commit := func() {
-		if s.terms[shard] == term && s.deposed[shard] != term {
-			s.rows.shards[shard].Write(writes...)
+		if s.terms[id] == term && s.deposed[id] != term {
+			s.rows.shards[id].Write(writes...)
 			s.index++
-			s.node.Committed(shard, term, seq, s.index)
+			s.node.Committed(id, term, seq, s.index)
 		}
 	}
 	if s.slow {
@@ -130,7 +131,7 @@ func newCluster(t *testing.T, n int, far bool, f faults, change ...func(*edge.Co
 	all := &rows{}
 	for i := range n {
 		m := &member{store: &store{rows: all}, name: fmt.Sprint("n", i)}
-		cfg := actors.Config{Name: m.name, Store: m.store, Presence: f.rules, Route: c.route}
+		cfg := actors.Config{Presence: f.rules, Config: shard.Config{Name: m.name, Store: m.store, Route: c.route}}
 		if m.node, err = actors.New(cfg); err != nil {
 			t.Fatal(err)
 		}
@@ -351,7 +352,7 @@ func TestFormerSelf(t *testing.T) {
 		home := c.cores[0]
 		former := &member{store: &store{rows: &rows{}}, name: home.name}
 		var err error
-		if former.node, err = actors.New(actors.Config{Name: former.name, Store: former.store}); err != nil {
+		if former.node, err = actors.New(actors.Config{Config: shard.Config{Name: former.name, Store: former.store}}); err != nil {
 			t.Fatal(err)
 		}
 		if err := former.node.Start(); err != nil {

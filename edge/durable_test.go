@@ -17,6 +17,7 @@ import (
 	"muster/actors"
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/shard"
 	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/api"
@@ -290,11 +291,11 @@ func TestEventsEndToEnd(t *testing.T) {
 	cfg := presence.DefaultConfig()
 	cfg.Events = true
 	var dispatcher atomic.Pointer[hooks.Dispatcher]
-	w := newWorldOn(t, actors.Config{Presence: &cfg, OnEvents: func(shard uint32) {
+	w := newWorldOn(t, actors.Config{Presence: &cfg, Config: shard.Config{OnEvents: func(shard uint32) {
 		if d := dispatcher.Load(); d != nil {
 			d.Notify(shard)
 		}
-	}})
+	}}})
 	d, err := hooks.New(hooks.Config{URL: srv.URL, Secrets: []string{"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}, Source: w.node})
 	if err != nil {
 		t.Fatal(err)

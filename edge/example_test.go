@@ -9,6 +9,7 @@ import (
 	"muster/actors"
 	"muster/actors/actorstest"
 	"muster/actors/link"
+	"muster/actors/shard"
 	"muster/clients/go"
 	"muster/edge"
 	"muster/edge/auth"
@@ -24,7 +25,7 @@ func (anybody) Verify(_ context.Context, token string) (auth.Claims, error) {
 // An edge and a core in one process: Bob connects, and sees that Ann comes.
 func Example() {
 	rows := &actorstest.Memory{}
-	core, err := actors.New(actors.Config{Name: "core-1", Store: rows})
+	core, err := actors.New(actors.Config{Config: shard.Config{Name: "core-1", Store: rows}})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"muster/actors"
 	"muster/actors/actorstest"
 	"muster/actors/link"
+	"muster/actors/shard"
 	"muster/edge"
 )
 
@@ -80,7 +81,7 @@ func cpuUsed() time.Duration {
 // farWorld is an edge and a core, linked as two processes are.
 func farWorld(b *testing.B) (*actors.Node, *edge.Edge, *actorstest.Memory) {
 	rows := &actorstest.Memory{}
-	core, err := actors.New(actors.Config{Name: "c1", Store: rows})
+	core, err := actors.New(actors.Config{Config: shard.Config{Name: "c1", Store: rows}})
 	if err != nil {
 		b.Fatal(err)
 	}

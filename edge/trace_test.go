@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"muster/actors"
+	"muster/actors/shard"
 	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/edge"
@@ -23,7 +24,8 @@ func TestSpansOfWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		spans := tracetest.NewSpanRecorder()
 		tracer := tracing.New(sdk.NewTracerProvider(sdk.WithSpanProcessor(spans)), 0, []string{"ann"})
-		w := newWorldOn(t, actors.Config{Tracer: tracer}, func(c *edge.Config) { c.NoPoller, c.Tracer = true, tracer })
+		w := newWorldOn(t, actors.Config{Config: shard.Config{Tracer: tracer}},
+			func(c *edge.Config) { c.NoPoller, c.Tracer = true, tracer })
 		ann := user(w, "ann")
 		for i := range 20 {
 			user(w, fmt.Sprint("u", i), "ann")

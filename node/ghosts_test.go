@@ -13,8 +13,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"muster/actors"
 	"muster/actors/link"
+	"muster/actors/presence"
 	muster "muster/clients/go"
 	"muster/edge"
 	"muster/edge/auth"
@@ -76,7 +76,9 @@ func TestGhostAudit(t *testing.T) {
 		}
 	}
 
-	var ann actors.Explained
+	var ann struct {
+		State presence.Explanation `json:"activation"`
+	}
 	must(0, json.Unmarshal(awaitAPI(patient(t), t, nodes[0], "GET", "/v1/explain/ann", "", `"live"`), &ann))
 	its := ann.State.Sessions[len(ann.State.Sessions)-1]
 	forged := map[string]*link.Up{

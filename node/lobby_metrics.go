@@ -19,7 +19,7 @@ func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
 		"Ended lobbies whose stored data has been fully deleted. Excludes conversations.", nil)
 	counter(lobby.RejectedFull, "lobby_full", "Commands rejected because a lobby had too few free seats.", nil)
 	counter(lobby.RejectedBusy, "lobby_busy", "Joins rejected because too many were waiting for one lobby.", nil)
-	for i, change := range actors.TicketChanges {
+	for i, change := range stats.TicketChanges() {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "muster_tickets_total", Help: "Matchmaking tickets that were queued, matched or ended, with the " +
 				"reason.",

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"muster/actors"
+	"muster/actors/shard"
 	"muster/cluster"
 	"muster/node/members"
 	"muster/persistence"
@@ -54,14 +54,14 @@ func (n *Node) replicate() error {
 }
 
 // leaving sends the sessions without a socket to the node that is about to lead their shard, and then calls ready.
-func (n *Node) leaving(shard uint32, to uint64, ready func()) {
+func (n *Node) leaving(id uint32, to uint64, ready func()) {
 	go func() {
 		defer ready()
 		ctx, cancel := context.WithTimeout(context.Background(), parting)
 		defer cancel()
-		if err := n.members.Leaving(ctx, shard, to); err != nil && !errors.Is(err, actors.ErrNotLeader) {
+		if err := n.members.Leaving(ctx, id, to); err != nil && !errors.Is(err, shard.ErrNotLeader) {
 			n.log.Warn("cannot send disconnected sessions to the next leader of a shard",
-				"shard", shard, "error", err)
+				"shard", id, "error", err)
 		}
 	}()
 }

@@ -93,10 +93,10 @@ func registerCore(r prometheus.Registerer, stats *actors.Stats) {
 	gauge("users_resident", "Resident user actors.", &stats.Users)
 	gauge("rooms_resident", "Resident room actors.", &stats.Rooms)
 	gauge("own_resident", "Resident actors for persistent rooms, lobbies, conversation lists and other durable state.",
-		&stats.Own)
+		&stats.Durable)
 	registerLobbies(r, stats)
 	r.MustRegister(newTimed("read_back_seconds", "Time to read a passivated user back and activate it.",
-		actors.ReadBackBuckets[:],
+		stats.ReadBackBuckets(),
 		func(i int) uint64 { return stats.ReadBackIn[i].Load() }, &stats.ReadBackNanos))
 }
 

@@ -16,6 +16,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/match"
 	"muster/actors/occupancy"
+	"muster/actors/shard"
 	"muster/actors/tracing"
 	"muster/clients/wire"
 	"muster/cluster"
@@ -226,18 +227,20 @@ func (n *Node) startCore() error {
 		return err
 	}
 	cfg := actors.Config{
-		Name:     n.cfg.NodeName,
+		Config: shard.Config{
+			Name: n.cfg.NodeName, Logger: n.log, Tracer: n.tracer, Clock: n.clock.Now,
+			Store: n.durable, Behind: n.durable.Behind, LowOnSpace: n.durable.LowOnSpace,
+			EventsKept: n.cfg.EventsKeep, OnEvents: n.news, OnCommit: registerCommits(n.registry),
+			Records: func() uint8 { return uint8(n.writes.Load()) },
+		},
 		Presence: p,
 		Room: occupancy.Config{
 			GraceGone: n.cfg.GraceGone, GraceSilence: n.cfg.GraceSilence, GraceDrain: n.cfg.GraceDrain,
 		},
-		Logger: n.log, Tracer: n.tracer,
-		Clock: n.clock.Now,
-		Store: n.durable, Behind: n.durable.Behind, LowOnSpace: n.durable.LowOnSpace,
-		EventsKept: n.cfg.EventsKeep, OnEvents: n.news,
-		OnCommit:   registerCommits(n.registry),
-		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Upgraded: n.anyUser, Channels: n.cfg.channels(),
-		Records: func() uint8 { return uint8(n.writes.Load()) },
+		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Upgraded: n.anyUser, Channels: n.cfg.Pusher,
+	}
+	if n.cfg.PusherWebhook != "" {
+		cfg.ChannelWebhooks = n.cfg.PusherWebhookEvents
 	}
 	if n.members != nil {
 		cfg.Route, cfg.Alive, cfg.Others = n.members.Route, n.members.Alive, n.members.Others

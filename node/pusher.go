@@ -56,17 +56,6 @@ func (c *Config) pusherApp() pusher.Credentials {
 	return app
 }
 
-// channels is what a core must know of Pusher's; nil without them.
-func (c *Config) channels() *actors.Channels {
-	switch {
-	case !c.Pusher:
-		return nil
-	case c.PusherWebhook == "":
-		return &actors.Channels{}
-	}
-	return &actors.Channels{Webhooks: c.PusherWebhookEvents}
-}
-
 // startPusher has the edge speak Pusher's protocol, if that is wanted.
 func (n *Node) startPusher() {
 	if !n.cfg.Pusher || !n.cfg.edge() {
@@ -85,7 +74,7 @@ func (n *Node) startPusherWebhook(core *actors.Node) {
 		return
 	}
 	n.pusherWebhook = pusher.NewWebhook(pusher.WebhookConfig{
-		Credentials: n.cfg.pusherApp(), URL: n.cfg.PusherWebhook, Source: actors.NewChannelEvents(core),
+		Credentials: n.cfg.pusherApp(), URL: n.cfg.PusherWebhook, Source: core.ChannelEvents(),
 		Now: n.clock.Now, Log: n.log,
 	})
 	n.registry.MustRegister(n.pusherWebhook.Events)

@@ -109,7 +109,7 @@ func (m *Memory) Open(node Opener, term uint64) {
 	}
 }
 
-// Propose implements actors.Store.
+// Propose implements shard.Store.
 func (m *Memory) Propose(shard uint32, term, seq uint64, _ int64, writes []row.Write) error {
 	s := &m.shards[shard]
 	s.mu.Lock()
@@ -136,13 +136,13 @@ func (m *Memory) Hold(on bool) {
 	}
 }
 
-// Get implements actors.Store.
+// Get implements shard.Store.
 func (m *Memory) Get(shard uint32, key []byte) ([]byte, bool, error) { return m.shards[shard].Get(key) }
 
-// Confirm implements actors.Store: nobody else has the rows.
+// Confirm implements shard.Store: nobody else has the rows.
 func (m *Memory) Confirm(_ uint32, done func(error)) { done(nil) }
 
-// Scan implements actors.Store.
+// Scan implements shard.Store.
 func (m *Memory) Scan(shard uint32, from, to []byte, visit func(key, value []byte) bool) error {
 	return m.shards[shard].Scan(from, to, visit)
 }

@@ -2,6 +2,8 @@
 // nothing, so that a new kind of actor needs no other.
 package core
 
+import "time"
+
 // Key names a user: its application (tenant) and its id there.
 type Key struct{ App, User string }
 
@@ -16,6 +18,9 @@ type Edge struct {
 	Name        string
 	Incarnation uint64
 }
+
+// Conn returns the connection with an ID on this edge process.
+func (e Edge) Conn(id uint64) Conn { return Conn{e.Name, e.Incarnation, id} }
 
 // Conn names one live socket: the edge process that holds it and its number there.
 type Conn struct {
@@ -149,4 +154,20 @@ func Earlier(a, b int64) int64 {
 		return b
 	}
 	return a
+}
+
+// Millis returns a time in Unix ms, or 0 for the zero time.
+func Millis(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixMilli()
+}
+
+// FromMillis is the inverse of Millis.
+func FromMillis(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms).UTC()
 }

@@ -1,8 +1,11 @@
 package row
 
-import "muster/actors/core"
+import (
+	"muster/actors/core"
+	"muster/actors/row/internal/codec"
+)
 
-// Channels of Pusher's protocol have rows as the actors of own.go do.
+// Channels of the Pusher protocol store their rows like durable actors.
 
 const channelKind = "channel"
 
@@ -10,15 +13,15 @@ const channelKind = "channel"
 func Channel(room core.Key) core.Actor { return core.Actor{Kind: channelKind, Key: room} }
 
 // AllChannels is the range of the rows of all channels.
-func AllChannels() Range { return withPrefix(str([]byte{kindOwn}, channelKind)) }
+func AllChannels() Range { return withPrefix(codec.AppendID([]byte{kindOwn}, channelKind)) }
 
 // ParseChannel takes a key of that range apart.
 func ParseChannel(key []byte) (room core.Key, at core.Row, err error) {
-	p := parser{rest: key}
-	p.kind(kindOwn)
-	p.str()
-	room = p.key()
-	at.Kind = p.byte()
-	at.ID, p.rest = string(p.rest), nil
-	return room, at, p.end("a row of a channel", key)
+	p := codec.Parser{Rest: key}
+	p.Expect(kindOwn)
+	p.ID()
+	room = p.Key()
+	at.Kind = p.Byte()
+	at.ID, p.Rest = string(p.Rest), nil
+	return room, at, p.End("a row of a channel", key)
 }

@@ -1,13 +1,12 @@
-// Package row lays out what a shard stores: the keys of its rows, and how a record of
-// package presence becomes rows and rows become records again.
+// Package row defines the keys of a shard's rows, and the values of the rows that belong to no feature. Package userrow
+// converts a user's records to rows and back.
 //
-// A key is a kind byte and components. A string component is its length in one byte and its
-// bytes, so that no identity is the beginning of another; a number has eight bytes, the
-// highest first, so that keys come in its order. The application comes first everywhere.
+// A key is a kind byte followed by components. A string component is one length byte and the string, so that no ID is a
+// prefix of another. A number is eight big-endian bytes, so that keys sort by it. The application always comes first.
 //
 //	kind  components                         value                 read
 //	u     app user 0x00                      profile               when the user is activated or looked at
-//	u     app user letter …                  see kinds             when the profile says that there is more, in one scan
+//	u     app user letter …                  see userrow           when the profile says that there is more, in one scan
 //	o     app user                           –                     at opening: who is online
 //	k     hour app user sender id            dedupe                by id; hours go as a whole
 //	t     seq                                transfer              at opening: what is not done
@@ -22,17 +21,8 @@
 //	x     Unix ms app user                   –                     by the sweep: whose something ends
 //	y     app room                           –                     at opening: lobbies that have to be in memory
 //	n     –                                  –                     at an erasure: who is named knows
-//	r     kind app id letter …               see package chat      by an actor that is shown its rows
+//	r     kind app id letter …               set by its kind       by a durable actor
 //
-// All of a user lies in one range but the online row, dedupe rows, and expiry rows: loading is one get or
-// one scan, erasing one range delete and what the indexes hold.
-//
-// A send is two rows, the entry and its dedupe row. What else it changes the entry says for as long as it is
-// kept: the stream's head is the offset of the last entry, and the sender's counts are those in its
-// last entry. The step that drops such an entry writes the row (outbox, sender floor) in its place. Entries of a user
-// that end in the same hour, or minute if they are short-lived, share a row of the expiry index.
-//
-// A value begins with a version byte. The rows that are written at every turn (profile, outbox, cursor, dedupe, entry) follow
-// with varints and bytes, all others with a message of row.proto. A version that is newer than this program's is
-// ErrNewer: the rows were written by a newer one, and must be neither dropped nor overwritten.
+// A value begins with a version byte. Frequently written values continue with varints and bytes, and all others with a
+// message of row.proto. A value of a newer version is an error: such a row must be neither dropped nor overwritten.
 package row

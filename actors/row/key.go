@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"muster/actors/core"
-	"muster/actors/presence"
+	"muster/actors/row/internal/codec"
 )
 
 // Kinds of rows.
@@ -33,10 +33,6 @@ const (
 // Range is the keys in [From, To).
 type Range struct{ From, To []byte }
 
-func str(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
-
-func num(b []byte, n uint64) []byte { return binary.BigEndian.AppendUint64(b, n) }
-
 // withPrefix is the range of all keys that begin with prefix.
 func withPrefix(prefix []byte) Range {
 	to := append([]byte(nil), prefix...)
@@ -48,36 +44,28 @@ func withPrefix(prefix []byte) Range {
 	panic("row: no kind is 0xff")
 }
 
-func userKey(kind byte, k presence.Key) []byte {
+func userKey(kind byte, k core.Key) []byte {
 	b := make([]byte, 0, 4+len(k.App)+len(k.User)+16)
-	return str(str(append(b, kind), k.App), k.User)
+	return codec.AppendID(codec.AppendID(append(b, kind), k.App), k.User)
 }
 
-// userRow is the key of a row of a user.
-func userRow(k presence.Key, sub byte) []byte { return append(userKey(kindUser, k), sub) }
+// UserRow returns the key of a user's row with a letter, or the prefix of such rows.
+func UserRow(k core.Key, sub byte) []byte { return append(userKey(kindUser, k), sub) }
 
 // User is the range of all rows of a user.
-func User(k presence.Key) Range { return withPrefix(userKey(kindUser, k)) }
+func User(k core.Key) Range { return withPrefix(userKey(kindUser, k)) }
 
 // AllButProfile is the range of all rows of a user but its profile.
-func AllButProfile(k presence.Key) Range {
+func AllButProfile(k core.Key) Range {
 	r := User(k)
 	return Range{append(r.From, ofProfile+1), r.To}
 }
 
 // ProfileKey is the key of a user's profile.
-func ProfileKey(k presence.Key) []byte { return userRow(k, ofProfile) }
-
-// EntryKey is the key of an outbox entry.
-func EntryKey(k presence.Key, offset uint64) []byte { return num(userRow(k, presence.OfEntry), offset) }
-
-// Entries is the range of the outbox entries from one offset to another, both included.
-func Entries(k presence.Key, from, to uint64) Range {
-	return Range{EntryKey(k, from), append(EntryKey(k, to), 0)}
-}
+func ProfileKey(k core.Key) []byte { return UserRow(k, ofProfile) }
 
 // OnlineKey is the key of a user's row in the online index.
-func OnlineKey(k presence.Key) []byte { return userKey(kindOnline, k) }
+func OnlineKey(k core.Key) []byte { return userKey(kindOnline, k) }
 
 // AllOnline is the range of the online index.
 func AllOnline() Range { return withPrefix([]byte{kindOnline}) }
@@ -95,23 +83,25 @@ func IDTime(id [16]byte) time.Time {
 // ofKind stands before the kind of what is no user: no id is so long.
 const ofKind = 0xff
 
-func dedupePrefix(hour uint64, a core.Actor) []byte { return actorOf(num([]byte{kindDedupe}, hour), a) }
+func dedupePrefix(hour uint64, a core.Actor) []byte {
+	return actorOf(codec.AppendNumber([]byte{kindDedupe}, hour), a)
+}
 
 func actorOf(b []byte, a core.Actor) []byte {
 	if a.Kind != "" {
-		b = str(append(b, ofKind), a.Kind)
+		b = codec.AppendID(append(b, ofKind), a.Kind)
 	}
-	return str(str(b, a.App), a.User)
+	return codec.AppendID(codec.AppendID(b, a.App), a.User)
 }
 
 // DedupeKey is the key that says which offset a sender's client id got, such as in a user's outbox.
 func DedupeKey(a core.Actor, sender string, id [16]byte) []byte {
-	return append(str(dedupePrefix(Hour(id), a), sender), id[:]...)
+	return append(codec.AppendID(dedupePrefix(Hour(id), a), sender), id[:]...)
 }
 
 // SenderIDs is the range of the ids of one hour that a sender used with an actor.
 func SenderIDs(hour uint64, a core.Actor, sender string) Range {
-	return withPrefix(str(dedupePrefix(hour, a), sender))
+	return withPrefix(codec.AppendID(dedupePrefix(hour, a), sender))
 }
 
 // StreamIDs is the range of all ids of one hour that were used with an actor.
@@ -119,39 +109,39 @@ func StreamIDs(hour uint64, a core.Actor) Range { return withPrefix(dedupePrefix
 
 // IDsBefore is the range of all dedupe rows of the hours before one.
 func IDsBefore(hour uint64) Range {
-	return Range{[]byte{kindDedupe}, num([]byte{kindDedupe}, hour)}
+	return Range{[]byte{kindDedupe}, codec.AppendNumber([]byte{kindDedupe}, hour)}
 }
 
 // TransferKey is the key of an outgoing transfer.
-func TransferKey(seq uint64) []byte { return num([]byte{kindTransfer}, seq) }
+func TransferKey(seq uint64) []byte { return codec.AppendNumber([]byte{kindTransfer}, seq) }
 
 // Transfers is the range of all outgoing transfers.
 func Transfers() Range { return withPrefix([]byte{kindTransfer}) }
 
 // TakenKey is the key that says that a transfer has been taken.
 func TakenKey(source uint32, generation, seq uint64) []byte {
-	return num(num(num([]byte{kindTaken}, uint64(source)), generation), seq)
+	return codec.AppendNumber(codec.AppendNumber(codec.AppendNumber([]byte{kindTaken}, uint64(source)), generation), seq)
 }
 
 // TakenBelow is the range of the transfers taken from a source, of an earlier generation or before a seq of this one.
 func TakenBelow(source uint32, generation, seq uint64) Range {
-	return Range{num([]byte{kindTaken}, uint64(source)), TakenKey(source, generation, seq)}
+	return Range{codec.AppendNumber([]byte{kindTaken}, uint64(source)), TakenKey(source, generation, seq)}
 }
 
 // FloorKey is the key of the first transfer of a source that may still come.
-func FloorKey(source uint32) []byte { return num([]byte{kindFloor}, uint64(source)) }
+func FloorKey(source uint32) []byte { return codec.AppendNumber([]byte{kindFloor}, uint64(source)) }
 
 // Floors is the range of all floors.
 func Floors() Range { return withPrefix([]byte{kindFloor}) }
 
 // EventKey is the key of an event.
-func EventKey(seq uint64) []byte { return num([]byte{kindEvent}, seq) }
+func EventKey(seq uint64) []byte { return codec.AppendNumber([]byte{kindEvent}, seq) }
 
 // EventsFrom is the range of the events from a seq on.
 func EventsFrom(seq uint64) Range { return Range{EventKey(seq), []byte{kindEvent + 1}} }
 
 // DeadLetterKey is the key of an event that the webhook refused for good.
-func DeadLetterKey(seq uint64) []byte { return num([]byte{kindDeadLetter}, seq) }
+func DeadLetterKey(seq uint64) []byte { return codec.AppendNumber([]byte{kindDeadLetter}, seq) }
 
 // DeadLettersFrom is the range of the dead letters from a seq on.
 func DeadLettersFrom(seq uint64) Range { return Range{DeadLetterKey(seq), []byte{kindDeadLetter + 1}} }
@@ -164,15 +154,15 @@ func CountersKey() []byte { return []byte{kindCounters} }
 
 // ExpiryKey is the key that says that something of an actor ends at a time, Unix ms.
 func ExpiryKey(at int64, a core.Actor) []byte {
-	return actorOf(num([]byte{kindExpiry}, uint64(max(at, 0))), a)
+	return actorOf(codec.AppendNumber([]byte{kindExpiry}, uint64(max(at, 0))), a)
 }
 
 // Expiry says that something of an actor ends at a time, Unix ms.
-func Expiry(at int64, a core.Actor) Write { return put(ExpiryKey(at, a), present()) }
+func Expiry(at int64, a core.Actor) Write { return Put(ExpiryKey(at, a), codec.Empty()) }
 
 // ExpiredBy is the range of what ends at or before a time, Unix ms.
 func ExpiredBy(at int64) Range {
-	return Range{[]byte{kindExpiry}, num([]byte{kindExpiry}, uint64(max(at, 0)+1))}
+	return Range{[]byte{kindExpiry}, codec.AppendNumber([]byte{kindExpiry}, uint64(max(at, 0)+1))}
 }
 
 // ReadUncommitted reports that a row may be asked for by its key before it is committed.
@@ -189,4 +179,48 @@ func HourOf(t time.Time) uint64 {
 }
 
 // Offset is the last component of an entry's key.
-func Offset(b []byte) uint64 { p := parser{rest: b}; return p.num() }
+func Offset(b []byte) uint64 { p := codec.Parser{Rest: b}; return p.Number() }
+
+// NamesToldKey returns the key of the row which states that every user whom this shard's users refer to has been
+// notified of that. The first release notified nobody. A shard that a later release created has the row from the start.
+func NamesToldKey() []byte { return []byte{kindNamesTold} }
+
+// NamesTold returns that row.
+func NamesTold() Write { return Put(NamesToldKey(), codec.Empty()) }
+
+// Users is the range of the rows of an application's users, after one of them.
+func Users(app, after string) Range {
+	r := withPrefix(codec.AppendID([]byte{kindUser}, app))
+	if after != "" {
+		r.From = User(core.Key{App: app, User: after}).To
+	}
+	return r
+}
+
+// names are those of the kinds of a shard's rows. The recovery record is of package persistence.
+var names = map[byte]string{
+	0:              "recovery record",
+	kindOnline:     "online index",
+	kindDedupe:     "dedupe",
+	kindTransfer:   "transfer",
+	kindTaken:      "transfer taken",
+	kindFloor:      "transfer floor",
+	kindEvent:      "event",
+	kindDeadLetter: "letter",
+	kindCursor:     "webhook cursor",
+	kindPushCursor: "push service cursor",
+	kindVAPID:      "VAPID key",
+	kindAwake:      "lobby that is awake",
+	kindCounters:   "counters",
+	kindExpiry:     "expiry",
+	kindNamesTold:  "names told",
+	kindOwn:        "lasting room",
+}
+
+// Name returns the name of a row's kind. userrow.Name also knows the kinds of a user's rows.
+func Name(key []byte) string {
+	if len(key) == 0 || names[key[0]] == "" {
+		return "unknown"
+	}
+	return names[key[0]]
+}

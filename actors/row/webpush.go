@@ -1,6 +1,10 @@
 package row
 
-import "crypto/ecdh"
+import (
+	"crypto/ecdh"
+
+	"muster/actors/row/internal/codec"
+)
 
 // PushCursorKey is the key of the cursor of a push service.
 func PushCursorKey(service string) []byte { return append([]byte{kindPushCursor}, service...) }
@@ -9,11 +13,11 @@ func PushCursorKey(service string) []byte { return append([]byte{kindPushCursor}
 func VAPIDKey() []byte { return []byte{kindVAPID} }
 
 // EncodeVAPID is the value of that row.
-func EncodeVAPID(key *ecdh.PrivateKey) []byte { return append([]byte{version}, key.Bytes()...) }
+func EncodeVAPID(key *ecdh.PrivateKey) []byte { return append([]byte{codec.Base}, key.Bytes()...) }
 
 // DecodeVAPID reads it.
 func DecodeVAPID(v []byte) (*ecdh.PrivateKey, error) {
-	b, err := open(v)
+	b, err := codec.Open(v)
 	if err != nil {
 		return nil, err
 	}

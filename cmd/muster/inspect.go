@@ -14,6 +14,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/row/userrow"
 	"muster/cluster"
 	"muster/node"
 	"muster/persistence"
@@ -132,7 +133,7 @@ func inspectGroup(store *persistence.Store, g uint32, counts map[string]*rowCoun
 		return s, err
 	}
 	err = store.Scan(g-1, nil, nil, func(key, value []byte) bool {
-		kind := row.Name(key)
+		kind := userrow.Name(key)
 		if g == 0 {
 			kind = metaName
 		}
@@ -174,7 +175,7 @@ func inspectUser(store *persistence.Store, app, user string) (*userRows, error) 
 	}
 	all := row.User(k)
 	err = store.Scan(u.Shard, all.From, all.To, func(key, value []byte) bool {
-		u.Rows = append(u.Rows, userRow{Kind: row.Name(key), Bytes: len(key) + len(value), Text: rowText(k, state.Generation, key, value)})
+		u.Rows = append(u.Rows, userRow{Kind: userrow.Name(key), Bytes: len(key) + len(value), Text: rowText(k, state.Generation, key, value)})
 		return true
 	})
 	if err != nil {
@@ -182,7 +183,7 @@ func inspectUser(store *persistence.Store, app, user string) (*userRows, error) 
 	}
 	_, online, err := store.Get(u.Shard, row.OnlineKey(k))
 	if online {
-		u.Rows = append(u.Rows, userRow{Kind: row.Name(row.OnlineKey(k)), Bytes: len(row.OnlineKey(k)), Text: "online when it was written"})
+		u.Rows = append(u.Rows, userRow{Kind: userrow.Name(row.OnlineKey(k)), Bytes: len(row.OnlineKey(k)), Text: "online when it was written"})
 	}
 	return u, err
 }

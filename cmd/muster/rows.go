@@ -8,22 +8,23 @@ import (
 
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/row/userrow"
 )
 
 // rowText is the record in a row of a user in a shard of some generation, in words. Tokens
 // of push services are secrets.
 func rowText(k presence.Key, generation uint64, key, value []byte) string {
 	if bytes.Equal(key, row.ProfileKey(k)) {
-		p, err := row.DecodeProfile(value)
+		p, err := userrow.DecodeProfile(value)
 		return words(p, err)
 	}
-	record, err := row.Decode(k, key, value)
+	record, err := userrow.Decode(key, value)
 	if err != nil {
 		return words(nil, err)
 	}
-	switch r := row.Salted([]presence.Record{record}, generation)[0].(type) {
+	switch r := userrow.Salted([]presence.Record{record}, generation)[0].(type) {
 	case presence.EntryPut:
-		put, body, err := row.DecodeEntry(r.Entry.Offset, value)
+		put, body, err := userrow.DecodeEntry(r.Entry.Offset, value)
 		return fmt.Sprintf("%s body=%s", words(put.Entry, err), body)
 	case presence.DeviceSet:
 		if r.Token != "" {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"muster/actors/link"
-	"muster/actors/row"
+	"muster/actors/row/userrow"
 	sdk "muster/clients/go"
 	"muster/persistence"
 )
@@ -97,9 +97,9 @@ func rowsOfLobbies(dir string, res *Result) error {
 	left, id := map[string]int{}, []byte("game:")
 	for shard := range uint32(link.Shards) {
 		if err := store.Scan(shard, nil, nil, func(key, value []byte) bool {
-			kind := "rows_of_" + row.Name(key)
+			kind := "rows_of_" + userrow.Name(key)
 			if res.set(kind, res.Values[kind]+1); bytes.Contains(key, id) || bytes.Contains(value, id) {
-				left[row.Name(key)]++
+				left[userrow.Name(key)]++
 			}
 			return true
 		}); err != nil {

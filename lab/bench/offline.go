@@ -21,6 +21,7 @@ import (
 
 	"muster/actors"
 	"muster/actors/link"
+	"muster/actors/shard"
 	"muster/node/durable"
 	"muster/persistence"
 )
@@ -46,7 +47,7 @@ func Populate(dir string, n int, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	core, err := actors.New(actors.Config{Name: "bench", Store: d})
+	core, err := actors.New(actors.Config{Config: shard.Config{Name: "bench", Store: d}})
 	if err != nil {
 		return err
 	}
@@ -133,7 +134,8 @@ func comeAndGoOne(ctx context.Context, port *durable.Port, i int) error {
 	conn, session := uint64(i+1), fmt.Sprintf("%032x", i+1)
 	for {
 		d, err := port.Call(ctx, call, &link.Up{Shard: shard, Body: &link.Up_Attach{Attach: &link.Attach{
-			Call: call, App: benchApp, User: user, Device: "d1", Class: 1, Session: session, Conn: conn, Attempt: 1, GraceMs: -1,
+			Call: call, App: benchApp, User: user, Device: "d1", Class: 1, Session: session, Conn: conn, Attempt: 1,
+			GraceMs:  -1,
 			ActiveAt: time.Now().UnixMilli(), Node: "bench",
 		}}})
 		if err != nil {
@@ -150,7 +152,8 @@ func comeAndGoOne(ctx context.Context, port *durable.Port, i int) error {
 		call = port.NextCall()
 	}
 	return port.Send(&link.Up{Shard: shard, Body: &link.Up_Detach{Detach: &link.Detach{
-		App: benchApp, User: user, Session: session, Conn: conn, Attempt: 1, Cause: link.Cause_BYE, ActiveAt: time.Now().UnixMilli(),
+		App: benchApp, User: user, Session: session, Conn: conn, Attempt: 1, Cause: link.Cause_BYE,
+		ActiveAt: time.Now().UnixMilli(),
 	}}})
 }
 
@@ -222,7 +225,8 @@ type diskUse struct{ Rows, All int64 }
 
 // Compact rewrites the files of a data directory and tells what they take.
 func Compact(dir string, out io.Writer) error {
-	db, err := pebble.Open(filepath.Join(dir, "pebble"), &pebble.Options{FormatMajorVersion: pebble.FormatTableFormatV6, Logger: silent{}})
+	db, err := pebble.Open(filepath.Join(dir, "pebble"),
+		&pebble.Options{FormatMajorVersion: pebble.FormatTableFormatV6, Logger: silent{}})
 	if err != nil {
 		return err
 	}

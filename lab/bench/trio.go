@@ -21,6 +21,7 @@ import (
 
 	"muster/actors"
 	"muster/actors/link"
+	"muster/actors/shard"
 	"muster/cluster"
 	"muster/node/durable"
 	"muster/persistence"
@@ -90,7 +91,7 @@ func (t *trio) startNode(i int, dir string, members []persistence.Member, born t
 	}
 	n := &t.nodes[i]
 	n.durable = d
-	n.core, err = actors.New(actors.Config{Name: name, Store: d, Route: t.route})
+	n.core, err = actors.New(actors.Config{Config: shard.Config{Name: name, Store: d, Route: t.route}})
 	if err != nil {
 		return err
 	}
@@ -118,12 +119,12 @@ func (t *trio) leader(shard uint32) (best *trioNode) {
 }
 
 // route carries what one shard tells another to the node that leads it.
-func (t *trio) route(shard uint32, m *link.Up) error {
-	if n := t.leader(shard); n != nil {
+func (t *trio) route(id uint32, m *link.Up) error {
+	if n := t.leader(id); n != nil {
 		n.core.Routed(m)
 		return nil
 	}
-	return actors.ErrNotLeader
+	return shard.ErrNotLeader
 }
 
 func (t *trio) stop() {
@@ -261,7 +262,8 @@ func TrioIdle(d time.Duration, out io.Writer) error {
 	<-time.After(3 * time.Second) // what the start left to do
 	begin, cpu := time.Now(), selfCPU()
 	<-time.After(d)
-	return json.NewEncoder(out).Encode(trioResult{Seconds: time.Since(begin).Seconds(), CPU: (selfCPU() - cpu).Seconds()})
+	return json.NewEncoder(out).Encode(trioResult{Seconds: time.Since(begin).Seconds(),
+		CPU: (selfCPU() - cpu).Seconds()})
 }
 
 // sendThree measures durable sends of three nodes that share this machine, edges aside.
@@ -270,7 +272,8 @@ func (r *runner) sendThree() error {
 	for _, n := range []int{1, 64, r.conns(1000)} {
 		res := newResult("send", fmt.Sprintf("three nodes, %d senders", n))
 		var got trioResult
-		if err := r.childJSON(&got, d+2*time.Second, res.Run, false, "bench", "trio", "send", fmt.Sprint(n), d.String()); err != nil {
+		if err := r.childJSON(&got, d+2*time.Second, res.Run, false, "bench", "trio", "send", fmt.Sprint(n),
+			d.String()); err != nil {
 			return r.done(res, err)
 		}
 		sends := float64(got.Sends)

@@ -13,8 +13,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"muster/actors"
 	"muster/actors/link"
+	"muster/actors/row"
+	"muster/actors/shard"
 	"muster/cluster"
 	"muster/persistence"
 )
@@ -34,7 +35,7 @@ type Config struct {
 	SyncDelay func() time.Duration         // tests: by which each sync takes longer
 }
 
-// Node is a store and the engine over it. It implements actors.Store.
+// Node is a store and the engine over it. It implements shard.Store.
 type Node struct {
 	Store   *persistence.Store
 	Meter   *Meter
@@ -47,7 +48,7 @@ type Node struct {
 	asking  sync.Mutex // held while the engine is asked for Lag
 }
 
-var _ actors.Store = (*Node)(nil)
+var _ shard.Store = (*Node)(nil)
 
 // Open opens the store. In an empty directory it also makes the groups of a
 // cluster; a directory that was used before only goes on with what it holds.
@@ -117,8 +118,8 @@ func (n *Node) Join(t cluster.Transport, meta cluster.Leading, leaving func(shar
 // Engine is nil before Start.
 func (n *Node) Engine() *cluster.Engine { return n.engine }
 
-// Propose implements actors.Store.
-func (n *Node) Propose(shard uint32, term, seq uint64, at int64, writes []actors.Write) error {
+// Propose implements shard.Store.
+func (n *Node) Propose(shard uint32, term, seq uint64, at int64, writes []row.Write) error {
 	ops := make([]persistence.Op, len(writes))
 	for i, w := range writes {
 		ops[i] = persistence.Op(w)
@@ -138,20 +139,20 @@ func refusal(err error) error {
 }
 
 var refusals = map[error]error{
-	cluster.ErrNotLeader: actors.ErrNotLeader,
-	cluster.ErrBusy:      actors.ErrBusy,
-	cluster.ErrNoRoom:    actors.ErrNoRoom,
+	cluster.ErrNotLeader: shard.ErrNotLeader,
+	cluster.ErrBusy:      shard.ErrBusy,
+	cluster.ErrNoRoom:    shard.ErrNoRoom,
 }
 
-// Get implements actors.Store.
+// Get implements shard.Store.
 func (n *Node) Get(shard uint32, key []byte) ([]byte, bool, error) { return n.Store.Get(shard, key) }
 
-// Scan implements actors.Store.
+// Scan implements shard.Store.
 func (n *Node) Scan(shard uint32, from, to []byte, visit func(key, value []byte) bool) error {
 	return n.Store.Scan(shard, from, to, visit)
 }
 
-// Confirm implements actors.Store by a round of heartbeats to a quorum, which all reads of the moment share. A sole voter
+// Confirm implements shard.Store by a round of heartbeats to a quorum, which all reads of the moment share. A sole voter
 // needs none.
 func (n *Node) Confirm(shard uint32, done func(error)) {
 	<-n.started

@@ -121,7 +121,7 @@ func (n *Node) receive(from stream.Peer, c stream.Class, kind byte, payload []by
 
 var errNoRoute = errors.New("members: the shard has no known leader")
 
-// Route carries a message to the shard's leader: see actors.Config.
+// Route carries a message to the shard's leader: see shard.Config.
 func (n *Node) Route(shard uint32, m *link.Up) error {
 	leader, err := n.leader(shard)
 	if err != nil {
@@ -167,7 +167,7 @@ func (n *Node) Leaving(ctx context.Context, shard uint32, to uint64) error {
 	return n.core.Leaving(ctx, shard, func(m *link.Up) error { return n.routeTo(to, m) })
 }
 
-// Alive are the edges that gossip holds alive: see actors.Config. Each process of the cluster counts, as a core without
+// Alive are the edges that gossip holds alive: see shard.Config. Each process of the cluster counts, as a core without
 // clients has an edge for the HTTP API; one that is about to join has nothing to announce.
 //
 // A core that has just started knows only those who have found it. If all cores were killed, their shards open again before the edges
@@ -185,7 +185,7 @@ func (n *Node) Alive() (edges []presence.Edge, all bool) {
 // introduction is how long it takes until a core that has started knows the edges: they look for it all the time.
 const introduction = 3 * time.Second
 
-// Others are the counts of the other cores: see actors.Config.
+// Others are the counts of the other cores: see shard.Config.
 func (n *Node) Others() (sessions, lost uint64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

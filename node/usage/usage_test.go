@@ -25,6 +25,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
+	"muster/actors/row/userrow"
 	"muster/clients/wire"
 	"muster/cluster/stream"
 	"muster/persistence"
@@ -174,7 +175,7 @@ func TestDiskBytesIncludeOutboxes(t *testing.T) {
 		n := newNode(t, "a", 0, link.Shards-1)
 		outbox := make([]row.Write, size/1024)
 		for i := range outbox {
-			key := row.EntryKey(presence.Key{App: "mail", User: "ann"}, uint64(i))
+			key := userrow.EntryKey(presence.Key{App: "mail", User: "ann"}, uint64(i))
 			outbox[i] = row.Write{Key: key, Value: make([]byte, 1024)}
 			rand.Read(outbox[i].Value)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"muster/actors"
 	"muster/actors/link"
+	"muster/actors/shard"
 	"muster/lab/testkit"
 	"muster/node/durable"
 	"muster/persistence"
@@ -82,7 +83,7 @@ func (w *torn) start() {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	if w.core, err = actors.New(actors.Config{Name: "n1", Store: w.durable}); err != nil {
+	if w.core, err = actors.New(actors.Config{Config: shard.Config{Name: "n1", Store: w.durable}}); err != nil {
 		w.t.Fatal(err)
 	}
 	if err := w.core.Start(); err != nil {

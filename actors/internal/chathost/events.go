@@ -1,0 +1,67 @@
+package chathost
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/history"
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// The event for an entry is stored as a reference: the room, and the offset as its data.
+
+// HasEvents reports whether the entries of a kind of room are events.
+func (c *Config) HasEvents(kind string) bool {
+	return slices.Contains(c.Events, "*") && kind != wire.ActionsKind || slices.Contains(c.Events, kind)
+}
+
+// AddEvents adds the events for a room's new entries to its proposal.
+func (h *Host) AddEvents(p *shard.Proposal, room core.Key, entries []*wire.RoomMessage) {
+	if !h.Config.HasEvents(wire.KindOf(room.User)) {
+		return
+	}
+	for _, m := range entries {
+		if kind := history.EventType(m); kind != "" {
+			p.AddEvent(room, kind, core.FromMillis(int64(m.At)), strconv.FormatUint(m.Offset, 10))
+		}
+	}
+}
+
+// ExpandEvent replaces a reference with its entry, for shard.Config. The data of every other event is an object.
+func ExpandEvent(store shard.Store, id uint32, e *link.Event) error {
+	offset, notReference := strconv.ParseUint(e.Json, 10, 64)
+	if notReference != nil {
+		return nil
+	}
+	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: e.App, User: e.User}}
+	rows := &committedRows{store: store, shard: id, of: room}
+	m := history.Event(&wire.RoomMessage{Room: e.User, Offset: offset, At: uint64(e.At)}, rows)
+	e.Room, e.Offset, e.User, e.Json = m.Room, offset, m.From, string(m.AppendJSON(nil))
+	return rows.err
+}
+
+// committedRows reads single committed rows, outside the shard's turn.
+type committedRows struct {
+	core.Rows // nil, because an event reads no range
+	store     shard.Store
+	shard     uint32
+	of        core.Actor
+	err       error
+}
+
+func (r *committedRows) Get(at core.Row, into proto.Message) bool {
+	v, ok, err := r.store.Get(r.shard, row.OwnKey(r.of, at))
+	if ok && err == nil {
+		err = row.DecodeOwn(v, into)
+	}
+	r.err = cmp.Or(r.err, err)
+	return ok && err == nil
+}

@@ -1,0 +1,120 @@
+// Package chathost runs persistent rooms in a shard: their admission, their subscribers and their events. Package
+// lobbyhost registers the kind, because every room can be a lobby, and calls this package for what all rooms share.
+package chathost
+
+import (
+	"time"
+
+	"muster/actors/chat"
+	"muster/actors/chat/receipts"
+	"muster/actors/core"
+	"muster/actors/internal/occupancyhost"
+	"muster/actors/kernel"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// Config is shared by the hosts of all shards of a node.
+type Config struct {
+	Defaults map[string]*wire.RoomSettings // by kind of room
+	Events   []string                      // the kinds of rooms whose entries are events; "*" for all
+	Push     bool
+}
+
+// Room is what the host needs from a room's state machine.
+type Room interface {
+	Admits(now time.Time, user string, rows core.Rows) bool
+	Conversation(user string, rows core.Rows) *wire.Conversation
+	Large() bool
+}
+
+// Host runs the persistent rooms of one shard.
+//
+// Subscriptions are soft state that edge nodes announce, and they do not activate a room. A subscription caches its
+// room only while that is inactive, so the cache is never stale.
+type Host struct {
+	Config *Config
+
+	shard         *shard.Shard
+	occupancy     *occupancyhost.Host
+	rooms         *shard.DurableKind
+	subscriptions map[core.Key]*subscription
+}
+
+// New adds persistent rooms to a shard. Register must follow.
+func New(s *shard.Shard, cfg *Config, occupancy *occupancyhost.Host) *Host {
+	h := &Host{Config: cfg, shard: s, occupancy: occupancy}
+	s.On.Start.Add(func(shard.Start, time.Time) { h.subscriptions = map[core.Key]*subscription{} })
+	s.On.Message.Add(h.handleMessage)
+	s.On.Announce.Add(h.applyAnnouncement)
+	s.On.Announced.Add(h.dropUnannounced)
+	s.On.Edge.Add(h.applyEdgeChange)
+	occupancy.On.Admits = func(k core.Key, user string, now time.Time) bool {
+		return h.Peek(k).(Room).Admits(now, user, h.rooms.Rows(k))
+	}
+	return h
+}
+
+// Register registers the kind of rooms, whose actors must implement Room. The hooks of spec must call Env, AddEvents
+// and Publish.
+func (h *Host) Register(spec shard.DurableSpec) *shard.DurableKind {
+	spec.Default, spec.FanOut, spec.Limit = true, true, "conversations"
+	spec.Events = func(id string) bool { return h.Config.HasEvents(wire.KindOf(id)) }
+	spec.Activated = func(k core.Key) {
+		if sub := h.subscriptions[k]; sub != nil {
+			sub.cached = nil
+		}
+	}
+	h.rooms = shard.RegisterDurable(h.shard, spec)
+	return h.rooms
+}
+
+// Peek returns a room's current state without activating it. The caller must not step it.
+func (h *Host) Peek(k core.Key) kernel.Actor {
+	if active := h.rooms.Active(k); active != nil {
+		return active
+	}
+	sub := h.subscriptions[k]
+	if sub == nil {
+		return h.rooms.Restore(k)
+	}
+	if sub.cached == nil {
+		sub.cached = h.rooms.Restore(k)
+	}
+	return sub.cached
+}
+
+// Env returns what a room needs to know for a step.
+func (h *Host) Env(step *shard.DurableStep) chat.Env {
+	act := step.Cause.GetAct()
+	env := chat.Env{NoConsent: act.GetUnwilling(), Friends: act.GetFriends(), Pages: int(act.GetPages()),
+		Defaults: wire.DefaultsOf(h.Config.Defaults, wire.KindOf(step.Key.User)), Push: h.Config.Push}
+	if v := act.GetViewers(); v != nil {
+		env.Viewers = &receipts.Viewers{Everyone: v.Everyone, But: v.But, Invisible: v.Invisible}
+	}
+	return env
+}
+
+// DiskNeed classifies a command for the room with an ID.
+func DiskNeed(id string, c *wire.Command) shard.DiskNeed {
+	switch m := c.Method.(type) {
+	case *wire.Command_Ack: // nobody waits for its rows
+		return shard.NeedsNothing
+	case *wire.Command_Read:
+		if m.Read.GetOffset() == 0 {
+			return shard.NeedsNothing
+		}
+	case *wire.Command_RoomEnd, *wire.Command_Delete, *wire.Command_RoomRemove, *wire.Command_RoomQuit,
+		*wire.Command_RoomMute:
+		return shard.NeedsReserve
+	case *wire.Command_RoomAdd: // this is how a moderator is demoted
+		return shard.ReserveIf(m.RoomAdd.GetRole() == "member")
+	case *wire.Command_RoomSet: // retention and access are settings
+		return shard.ReserveIf(m.RoomSet.GetDocument() == nil)
+	case *wire.Command_React:
+		return shard.ReserveIf(m.React.GetEnd())
+	case *wire.Command_Send, *wire.Command_RoomCreate: // the action log records the others, and has a small limit
+		return shard.ReserveIf(wire.KindOf(id) == wire.ActionsKind)
+	}
+	return shard.DeclaredNeed(c)
+}

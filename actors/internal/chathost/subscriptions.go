@@ -1,0 +1,126 @@
+package chathost
+
+import (
+	"slices"
+	"time"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// subscription lists the edge nodes on which members subscribe to a room.
+type subscription struct {
+	edges  []core.Edge
+	cached kernel.Actor // the room as stored, while it is inactive; nil if it has not been read
+}
+
+func (h *Host) handleMessage(m *link.Up, _ time.Time) bool {
+	f, ok := m.GetBody().(*link.Up_Follow)
+	if ok {
+		h.subscribe(shard.Sender(m), f.Follow)
+	}
+	return ok
+}
+
+// subscribe adds an edge node to some rooms and answers with their state for a user. From that answer on, the edge node
+// forwards a room's pushes if the user is a member. A request without a user unsubscribes, and has no answer.
+func (h *Host) subscribe(e core.Edge, f *link.Follow) {
+	push, uncommitted := &wire.Push{}, false
+	for _, id := range f.GetRooms() {
+		switch k := (core.Key{App: f.App, User: id}); {
+		case !h.shard.Holds(k, link.KindRoom):
+			h.shard.Stats.Malformed.Add(1)
+		case f.User == "":
+			h.unsubscribe(k, e)
+		default:
+			if sub := h.subscriptions[k]; sub == nil && !f.Once {
+				h.subscriptions[k] = &subscription{edges: []core.Edge{e}}
+			} else if !f.Once && !slices.Contains(sub.edges, e) {
+				sub.edges = append(sub.edges, e)
+			}
+			push.Conversations = append(push.Conversations, h.Peek(k).(Room).Conversation(f.User, h.rooms.Rows(k)))
+			uncommitted = uncommitted || h.shard.Storage.Queue(h.rooms.Actor(k)) != nil
+		}
+	}
+	if f.GetUser() == "" {
+		return
+	}
+	answer := &link.Down{Body: &link.Down_Following{Following: &link.Following{
+		Call: f.Call, App: f.App, User: f.User, Push: push}}}
+	if uncommitted {
+		h.shard.Storage.SendAfterCommit(e, answer)
+	} else {
+		h.shard.Send(e, answer)
+	}
+}
+
+func (h *Host) unsubscribe(k core.Key, e core.Edge) {
+	if sub := h.subscriptions[k]; sub != nil {
+		sub.edges = slices.DeleteFunc(sub.edges, func(other core.Edge) bool { return other == e })
+		if len(sub.edges) == 0 {
+			delete(h.subscriptions, k)
+		}
+	}
+}
+
+func (h *Host) applyAnnouncement(e core.Edge, part *link.Announce, _ time.Time) {
+	for _, f := range part.Follows {
+		h.subscribe(e, f)
+	}
+}
+
+// dropUnannounced unsubscribes an edge node from the rooms that its announcement does not list.
+func (h *Host) dropUnannounced(e core.Edge, all *link.Announce, _ time.Time) {
+	announced := map[core.Key]bool{}
+	for _, f := range all.GetFollows() {
+		for _, id := range f.GetRooms() {
+			announced[core.Key{App: f.App, User: id}] = true
+		}
+	}
+	for k := range h.subscriptions {
+		if !announced[k] {
+			h.unsubscribe(k, e)
+		}
+	}
+}
+
+func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Time) {
+	if change == shard.EdgeLost {
+		h.dropUnannounced(e, nil, now)
+	}
+}
+
+// Pushes returns the pushes of a room's step, for Publish.
+func Pushes(step *shard.DurableStep) []*link.RoomSaid {
+	pushes := step.Pushes()
+	for _, m := range pushes {
+		m.Room, m.Large = step.Key.User, !m.Withheld && step.Actor.(Room).Large()
+	}
+	return pushes
+}
+
+// Publish sends the pushes of a committed step to the edge nodes with subscribers or occupants. It then expels the
+// occupants who have lost access.
+func (h *Host) Publish(k core.Key, pushes []*link.RoomSaid, effects *chat.Effects) {
+	var edges []core.Edge
+	if sub := h.subscriptions[k]; sub != nil {
+		edges = sub.edges
+	}
+	if occupied := h.occupancy.Room(k); occupied != nil && len(pushes) > 0 {
+		for _, e := range occupied.Edges() {
+			if !slices.Contains(edges, e) {
+				edges = append(slices.Clip(edges), e)
+			}
+		}
+	}
+	for _, m := range pushes {
+		for _, e := range edges {
+			h.shard.Send(e, &link.Down{Body: &link.Down_Said{Said: m}})
+		}
+	}
+	h.occupancy.Expel(k, effects.Revoked, effects.RevokedAll)
+}

@@ -1,0 +1,160 @@
+// Package conversationshost runs users' conversation lists in a shard. A list knows which rooms refer to its user, so
+// this package also carries a user's blocks and erasure to those rooms.
+package conversationshost
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
+	"muster/actors/conversations"
+	"muster/actors/core"
+	"muster/actors/internal/occupancyhost"
+	"muster/actors/internal/presencehost"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+type host struct {
+	shard     *shard.Shard
+	users     *presencehost.Host
+	occupancy *occupancyhost.Host
+	lists     *shard.DurableKind
+}
+
+// Register adds conversation lists to a shard.
+func Register(s *shard.Shard, users *presencehost.Host, occupancy *occupancyhost.Host) {
+	h := &host{shard: s, users: users, occupancy: occupancy}
+	h.lists = shard.RegisterDurable(s, shard.DurableSpec{
+		Kind: conversations.Lists, Default: true, Prepare: h.prepare, Finish: h.finish,
+		Admit: func(_ core.Key, in *kernel.Input) (link.Code, string) { return s.Storage.Admit(DiskNeed(in.Command)) },
+	})
+	s.On.Query.Add(h.answerQuery)
+	users.On.Record.Add(h.forwardBlock)
+	users.On.Erased.Add(h.eraseFromRooms)
+}
+
+// List returns the name of a user's conversation list.
+func List(user core.Key) core.Actor { return core.Actor{Kind: chat.ListKind, Key: user} }
+
+// DiskNeed classifies a command for a conversation list.
+func DiskNeed(c *wire.Command) shard.DiskNeed {
+	if m, ok := c.Method.(*wire.Command_Scheduled); ok { // without a client ID, it only lists
+		return shard.ReserveIf(m.Scheduled.GetCancel() || m.Scheduled.GetClientId() == "")
+	}
+	return shard.DeclaredNeed(c)
+}
+
+func (h *host) prepare(step *shard.DurableStep, now time.Time) {
+	step.In.Env = &conversations.Env{
+		Blocks: func(other string) bool { return h.users.Peek(step.Key, now).Blocks(other) }}
+}
+
+func (h *host) finish(step *shard.DurableStep, _ *link.Acted) func() {
+	pushes := step.Pushes()
+	if e, ok := step.Out.Effects.(*conversations.Effects); ok {
+		pushes = append(pushes, &link.RoomSaid{App: step.Key.App, User: step.Key.User, Joined: e.Joined})
+	}
+	return h.users.Publisher(step.Key, pushes)
+}
+
+// AppendIndex appends the changes to the erasure index for an ephemeral room. Each is the row that the user's list
+// would have, but in the room's shard. That saves a transfer, and an erasure queries all shards anyway.
+func AppendIndex(writes []row.Write, room core.Key, index []chat.IndexEntry) []row.Write {
+	for _, e := range index {
+		put := conversations.IndexWrite(room.User, e.Named)
+		writes = row.Puts(writes, List(core.Key{App: room.App, User: e.User}), []core.Put{put})
+	}
+	return writes
+}
+
+func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
+	switch w := q.Ask.GetWhat().(type) {
+	case *link.Ask_Consent:
+		h.queryConsent(q, w.Consent, now)
+	case *link.Ask_Erased:
+		h.eraseIndexed(q, w.Erased, now)
+	default:
+		return false
+	}
+	return true
+}
+
+// queryConsent answers which of some users a caller must not add to a room.
+func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
+	for _, user := range h.users.LocalUsers(q.Ask.App, c.GetUsers()) {
+		k := q.Key(user)
+		u := h.users.Peek(k, now)
+		consents, byContact := u.LetsAdd(c.By)
+		if user == c.By {
+			if consents, byContact = true, c.Friends; c.Friends {
+				q.Answer.Friends = u.Friends()
+			}
+		}
+		if byContact && h.users.AwaitsContacts(k, now) {
+			q.SetCode(link.Code_BUSY, "still fetching contacts from the backend")
+		}
+		if !consents || conversations.IsFull(h.lists.Rows(k)) {
+			q.Answer.Unwilling = append(q.Answer.Unwilling, user)
+		}
+	}
+}
+
+// eraseIndexed erases a user from this shard's ephemeral rooms and channels, and answers once that is certain to
+// happen.
+func (h *host) eraseIndexed(q *shard.Query, m *link.Erased, now time.Time) {
+	k, st := q.Key(m.GetUser()), &h.shard.Storage
+	if !h.occupancy.EvictFromChannels(q, k) || h.shard.Holds(k, link.KindUser) { // there, the erasure has done it
+		return
+	}
+	if q.SetCode(st.Admit(shard.NeedsReserve)); q.Answer.Code != link.Code_OK {
+		return
+	}
+	p := st.NewProposal(nil)
+	if h.eraseFromRooms(p, k, m.GetMessages(), now); len(p.Writes) == 0 {
+		return
+	}
+	if _, err := p.Propose(now); err != nil {
+		q.SetCode(link.Code_UNAVAILABLE, shard.DiskFull)
+		return
+	}
+	q.Deferred = true
+	st.SendAfterCommit(q.From, q.Message())
+}
+
+// forwardBlock notifies the direct room of two users, if there is one, that one has blocked or unblocked the other.
+func (h *host) forwardBlock(p *shard.Proposal, k core.Key, r presence.Record, now time.Time) {
+	transfer, _ := r.(presence.TransferOut)
+	if block, ok := transfer.What.(presence.BlockedBy); ok {
+		if room := wire.DirectRoom(k.User, transfer.To); conversations.Find(h.lists.Rows(k), room) != nil {
+			sendToRoom(p, k, room, &schema.Message{What: &schema.Message_Blocks{Blocks: block.On}}, now)
+		}
+	}
+}
+
+// eraseFromRooms erases a user from all rooms that refer to them, and deletes their list.
+func (h *host) eraseFromRooms(p *shard.Proposal, k core.Key, messages bool, now time.Time) {
+	erased := &schema.Message{What: &schema.Message_Erased{Erased: true}, Bodies: messages}
+	for _, kind := range []byte{conversations.OfConversation, conversations.OfLeft, conversations.OfScheduled} {
+		from, to, found := core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}, false
+		h.lists.Rows(k).Each(from, to, func(at core.Row, _ func(proto.Message)) bool {
+			if found = true; kind != conversations.OfScheduled {
+				sendToRoom(p, k, at.ID, erased, now)
+			}
+			return true
+		})
+		if found {
+			p.Writes = append(p.Writes, row.OwnRange(List(k), from, to).Delete())
+		}
+	}
+}
+
+func sendToRoom(p *shard.Proposal, user core.Key, room string, m *schema.Message, now time.Time) {
+	p.AddMessage(List(user), core.Actor{Kind: chat.RoomKind, Key: core.Key{App: user.App, User: room}}, m, now)
+}

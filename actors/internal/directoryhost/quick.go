@@ -1,0 +1,97 @@
+package directoryhost
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/directory"
+	"muster/actors/link"
+	"muster/actors/lobby"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// pins owns the rows that record which lobby each quick-join was sent to. They sort by the time in the client ID, and
+// contain only a hash of the user.
+var pins = core.Actor{Kind: "quick"}
+
+const (
+	maxPinAge   = 9 * time.Minute // of a client ID; its row is deleted within a minute after that
+	maxPinAhead = 10 * time.Minute
+)
+
+func pinRow(id []byte, app, user string) core.Row {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", app, user))
+	return core.Row{Kind: 'q', ID: string(id) + string(sum[:12])}
+}
+
+// findQuick answers with the lobby for a quick-join. The choice is committed first, so that a retry, even to another
+// leader, goes to the lobby in which the user may already have a seat.
+func (h *Host) findQuick(q *shard.Query, find *link.Find, now time.Time) {
+	quick, pin := find.GetQuick(), &directory.Pin{}
+	encoded, _ := proto.Marshal(quick.Join) // for the stored digest; its strings were validated as UTF-8
+	var id [16]byte
+	copy(id[:], quick.Id)
+	at, digest, refusal := pinRow(id[:], q.Ask.App, find.User), shard.Digest(string(encoded)), directory.Refusal{}
+	switch known, age := h.shard.Storage.Rows(pins).Get(at, pin), now.Sub(row.IDTime(id)); {
+	case age > maxPinAge || age < -maxPinAhead:
+		refusal = directory.Refusal{Code: core.IDExpired,
+			Message: "the timestamp in client_id is too far from server time"}
+	case known && pin.Digest != digest:
+		refusal = directory.Refusal{Code: core.IDReused, Message: "client_id was used for another join"}
+	case !known || pin.Room == quick.Refused:
+		pin.Digest = digest
+		refusal = h.pickLobby(q.Ask.App, find, at, pin, now)
+	}
+	if refusal.Code != core.OK {
+		answer(q, nil, refusal)
+		return
+	}
+	q.Answer.Found = &link.Found{Room: pin.Room}
+	q.SendWhenDurable(link.Code_MOVING)
+}
+
+// pickLobby picks a lobby that has not rejected the quick-join yet, and proposes the pin.
+func (h *Host) pickLobby(app string, find *link.Find, at core.Row, pin *directory.Pin,
+	now time.Time) directory.Refusal {
+	st, quick := &h.shard.Storage, find.GetQuick()
+	if code, why := st.Admit(shard.NeedsSpace); code != link.Code_OK {
+		return directory.Refusal{Code: core.Code(code), Message: why}
+	}
+	if pin.Room != "" {
+		h.stats.QuickRefused.Add(1)
+		pin.Refused = append(pin.Refused, pin.Room)
+	}
+	join := cmp.Or(quick.Join, &wire.RoomJoin{})
+	room, refusal := h.directory.Pick(now, &directory.Seeker{
+		App: app, User: find.User, Join: join, Refused: pin.Refused,
+		Preview: func(room string) (*wire.ListedLobby, directory.Refusal) {
+			defaults := wire.DefaultsOf(h.defaults, join.Quick.Kind)
+			listing, r := lobby.Preview(now, room, lobby.NewQuickCreate(room, join.Quick, quick.Backend, defaults))
+			return listing, directory.Refusal{Code: r.Code, Message: r.Message}
+		},
+	})
+	if pin.Room = room; refusal.Code != core.OK {
+		return refusal
+	}
+	if _, err := st.NewProposal(row.Puts(nil, pins, []core.Put{{Row: at, Value: pin}})).Propose(now); err != nil {
+		return directory.Refusal{Code: core.Code(link.Code_UNAVAILABLE), Message: shard.DiskFull}
+	}
+	return refusal
+}
+
+func (h *Host) deleteOldPins(now time.Time) {
+	oldest := binary.BigEndian.AppendUint64(nil, uint64(now.Add(-maxPinAge).UnixMilli())<<16)
+	from, to := core.Row{Kind: 'q'}, core.Row{Kind: 'q', ID: string(oldest)}
+	h.shard.Storage.Rows(pins).Each(from, to, func(core.Row, func(proto.Message)) bool {
+		h.shard.Storage.Defer(row.OwnRange(pins, from, to).Delete())
+		return false
+	})
+}

@@ -1,0 +1,113 @@
+package lobbyhost
+
+import (
+	"maps"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/internal/presencehost"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/actors/lobby"
+	"muster/actors/lobby/seating"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// wrongCodeWindow is the period in which a user may try wire.MaxWrongCodes wrong codes.
+const wrongCodeWindow = time.Minute
+
+func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
+	switch w := q.Ask.GetWhat().(type) {
+	case *link.Ask_Lobby:
+		if k := q.Key(w.Lobby); q.Holds(k, link.KindRoom) {
+			h.explain(q, k, now)
+		}
+	case *link.Ask_Party:
+		if k := q.Key(w.Party.GetRoom()); q.Holds(k, link.KindRoom) {
+			caller := kernel.Caller{User: w.Party.User, Backend: w.Party.Backend}
+			members, r := lobby.PartyMembers(k.User, h.rooms.Rows(k), caller)
+			q.SetCode(link.Code(r.Code), r.Message)
+			q.Answer.Party = shard.MapList(members, func(to *link.Companion, c *seating.Companion) {
+				to.User, to.Attributes = c.User, c.Attributes
+			})
+		}
+	case *link.Ask_Find:
+		h.findLobby(q, w.Find, now)
+	default:
+		return false
+	}
+	return true
+}
+
+func (h *host) explain(q *shard.Query, k core.Key, now time.Time) {
+	x, r := h.peek(k).Explain(now, h.rooms.Rows(k))
+	if q.SetCode(link.Code(r.Code), r.Message); x == nil {
+		return
+	}
+	q.SetJSON(struct {
+		Node     string `json:"node"`
+		Shard    uint32 `json:"shard"`
+		Term     uint64 `json:"term"`
+		Resident bool   `json:"resident"`
+		*lobby.Explanation
+	}{h.shard.Config.Name, h.shard.ID, h.shard.Term(), h.rooms.Active(k) != nil, x})
+}
+
+// findLobby resolves a code, a friend or a search to a lobby, which the edge node then joins.
+func (h *host) findLobby(q *shard.Query, find *link.Find, now time.Time) {
+	switch w := find.GetWhat().(type) {
+	case *link.Find_Try:
+		h.countAttempt(q, q.Key(find.User), w.Try, now)
+	case *link.Find_Code:
+		setFound(q, lobby.CodeOwner(h.codes.Rows(q.Key(w.Code))), "no lobby has this code")
+	case *link.Find_Friend:
+		h.findFriend(q, q.Key(w.Friend), find.User, now)
+	default:
+		h.Directory.Find(q, now)
+	}
+}
+
+func setFound(q *shard.Query, room, ifNone string) {
+	if room == "" {
+		q.SetCode(link.Code_NOT_FOUND, ifNone)
+	} else {
+		q.Answer.Found = &link.Found{Room: room}
+	}
+}
+
+// findFriend reveals a user's lobby to a watcher who sees that the user can be joined.
+func (h *host) findFriend(q *shard.Query, friend core.Key, watcher string, now time.Time) {
+	room := ""
+	if h.shard.Holds(friend, link.KindUser) {
+		switch seen := h.Users.View(friend, watcher, now); {
+		case seen.Pending:
+			q.SetCode(link.Code_UNAVAILABLE, presencehost.Recovering)
+			return
+		case seen.View != nil && seen.View.Joinable:
+			room = h.Users.Peek(friend, now).JoinableIn()
+		}
+	}
+	setFound(q, room, "this user cannot be joined")
+}
+
+// countAttempt counts a code as wrong before it is looked up, so that concurrent attempts cannot exceed the limit. If
+// begins is false, it takes that back.
+func (h *host) countAttempt(q *shard.Query, user core.Key, begins bool, now time.Time) {
+	switch attempts := shard.Within(h.attempts[user], wrongCodeWindow, now); {
+	case !begins:
+		h.attempts[user] = attempts[:max(len(attempts)-1, 0)]
+	case len(attempts) < wire.MaxWrongCodes:
+		h.attempts[user] = append(attempts, now)
+	default:
+		h.cfg.Stats.CodesLimited.Add(1)
+		q.Answer.Found = &link.Found{WaitMs: uint64(attempts[0].Add(wrongCodeWindow).Sub(now).Milliseconds()) + 1}
+		q.SetCode(link.Code(core.Slow), "too many wrong codes")
+	}
+}
+
+func (h *host) forgetAttempts(now time.Time) {
+	maps.DeleteFunc(h.attempts, func(_ core.Key, attempts []time.Time) bool {
+		return len(shard.Within(attempts, wrongCodeWindow, now)) == 0
+	})
+}

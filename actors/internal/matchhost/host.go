@@ -1,0 +1,93 @@
+// Package matchhost runs matchmaking in a shard: the queues of pools, and each user's seats and tickets.
+package matchhost
+
+import (
+	"cmp"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/internal/conversationshost"
+	"muster/actors/internal/lobbyhost"
+	"muster/actors/internal/presencehost"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/actors/lobby/seating"
+	"muster/actors/match"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// Config is shared by the hosts of all shards of a node.
+type Config struct {
+	Pools           map[string]*match.Pool
+	HasEvents       func(roomKind string) bool
+	Stats           *TicketStats
+	GroupViolations *atomic.Uint64
+}
+
+// TicketStats counts the changes of a node's tickets.
+type TicketStats struct {
+	Tickets [len(ticketChanges)]atomic.Uint64 // in the order of TicketChanges
+}
+
+var ticketChanges = [...]string{"waiting", "matched", "joined", "left", "declined", "expired", "replaced", "failed"}
+
+// TicketChanges returns the labels of Tickets: a new state, or the reason why a ticket has ended.
+func (*TicketStats) TicketChanges() []string { return ticketChanges[:] }
+
+type host struct {
+	cfg   *Config
+	users *presencehost.Host
+	seats *shard.DurableKind
+}
+
+// Register adds matchmaking to a shard.
+func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
+	h := &host{cfg: cfg, users: users}
+	h.seats = shard.RegisterDurable(s, shard.DurableSpec{
+		Kind: match.UserSeats, Owner: wire.CommandSpec_SEATS, Urgent: true, Finish: h.finishSeats})
+	shard.RegisterDurable(s, shard.DurableSpec{
+		Kind: match.Queues(cfg.Pools), Owner: wire.CommandSpec_QUEUE, Urgent: true, Propose: h.recordTickets,
+		Admit: func(_ core.Key, in *kernel.Input) (link.Code,
+			string) {
+			return s.Storage.Admit(DiskNeed(in.Command))
+		},
+		Prepare: func(step *shard.DurableStep, _ time.Time) { step.In.Env = new(lobbyhost.PartyOf(step)) },
+	})
+	users.On.Erased.Add(h.eraseSeats)
+}
+
+// DiskNeed classifies a command for a queue.
+func DiskNeed(c *wire.Command) shard.DiskNeed {
+	switch c.Method.(type) {
+	case *wire.Command_QueueLeave, *wire.Command_QueueRelease:
+		return shard.NeedsReserve
+	}
+	return shard.DeclaredNeed(c)
+}
+
+func (h *host) finishSeats(step *shard.DurableStep, _ *link.Acted) func() {
+	if e, ok := step.Out.Effects.(*match.Effects); ok {
+		h.cfg.GroupViolations.Add(uint64(e.GroupViolations))
+	}
+	return h.users.Publisher(step.Key, step.Pushes())
+}
+
+// recordTickets counts a queue's changed tickets. They are also events if the entries of the pool's lobbies are.
+func (h *host) recordTickets(step *shard.DurableStep, p *shard.Proposal, now time.Time) {
+	for _, t := range kernel.EffectsOf[match.Effects](&step.Out).Tickets {
+		h.cfg.Stats.Tickets[slices.Index(ticketChanges[:], cmp.Or(t.Reason, t.State))].Add(1)
+		if pool := h.cfg.Pools[step.Key.User]; pool != nil && h.cfg.HasEvents(pool.Kind) {
+			p.AddEvent(core.Key{App: step.Key.App, User: t.Users[0]}, "queue.ticket", now, string(t.AppendJSON(nil)))
+		}
+	}
+}
+
+func (h *host) eraseSeats(p *shard.Proposal, k core.Key, _ bool, now time.Time) {
+	if match.Holds(h.seats.Rows(k)) {
+		erased := &seating.Message{What: &seating.Message_Erased{Erased: true}}
+		p.AddMessage(conversationshost.List(k), h.seats.Actor(k), erased, now)
+	}
+}

@@ -1,0 +1,181 @@
+// Package occupancyhost runs package occupancy in a shard, for rooms and for the channels of the Pusher protocol.
+//
+// Rooms have no rows. After a failover, edge nodes announce their places again, and the places in grace are lost unless
+// the previous leader handed them over. Read host.go, route.go and room.go first. channels.go and channelrows.go add
+// channels.
+package occupancyhost
+
+import (
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/internal/presencehost"
+	"muster/actors/link"
+	"muster/actors/occupancy"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// Config is shared by the hosts of all shards of a node.
+type Config struct {
+	Room     occupancy.Config
+	Channels bool          // enables channels
+	Webhooks []string      // the Pusher webhook events to store, such as member_added
+	Active   *atomic.Int64 // the gauge that counts active rooms
+}
+
+// Hooks connect a room's occupancy to the persistent room with the same ID. All of them must be set.
+type Hooks struct {
+	// Admits reports whether a user may enter a persistent room or list its occupants.
+	Admits func(room core.Key, user string, now time.Time) bool
+	// TracksConnected reports whether a persistent room needs to know who is connected.
+	TracksConnected func(room core.Key) bool
+	// ConnectedChanged is called for such a room when somebody has connected or disconnected.
+	ConnectedChanged func(room core.Key, now time.Time)
+}
+
+// Host runs the occupancy of one shard's rooms.
+//
+// A room is active while it has places or unpublished changes. Its versions start above those of all rooms that have
+// ended in this shard, because clients drop what is not newer.
+type Host struct {
+	On Hooks
+
+	cfg      *Config
+	shard    *shard.Shard
+	users    *presencehost.Host
+	rooms    *shard.Kind[*room]
+	floor    uint64 // the highest version of a room that has ended
+	settling bool   // some places may not have been announced yet
+}
+
+// New adds occupancy to a shard.
+func New(s *shard.Shard, cfg *Config, users *presencehost.Host) *Host {
+	h := &Host{cfg: cfg, shard: s, users: users}
+	h.rooms = shard.Register[*room](s, shard.KindSpec{
+		Name: link.KindRoom, Placement: link.KindRoom, Active: cfg.Active, Lost: h.recoverRoom})
+	s.On.Start.Add(h.start)
+	s.On.Message.Add(h.handleMessage)
+	s.On.Query.Add(h.answerQuery)
+	s.On.Announced.Add(h.applyAnnouncement)
+	s.On.Edge.Add(h.applyEdgeChange)
+	s.On.HandOver.Add(h.handOver)
+	s.On.TakeOver.Add(h.takeOver)
+	s.On.Second.Add(h.extendGraceInStorm)
+	s.On.EndTurn.Add(h.endSettling)
+	users.On.Counts.Add(func(counts map[string]uint64) { counts["rooms"] = uint64(h.rooms.Len()) })
+	return h
+}
+
+// Room returns a room's occupancy, or nil if it is not active. The caller must not step it.
+func (h *Host) Room(k core.Key) *occupancy.Room {
+	if r := h.rooms.Get(k); r != nil {
+		return r.state
+	}
+	return nil
+}
+
+func (h *Host) start(_ shard.Start, now time.Time) {
+	if h.settling = h.users.State().Settling(); h.cfg.Channels {
+		h.restoreChannels(now)
+	}
+}
+
+func roomActor(k core.Key) core.Actor { return core.Actor{Kind: link.KindRoom, Key: k} }
+
+// activate returns nil while the room is parked.
+func (h *Host) activate(k core.Key, now time.Time) *room {
+	if r := h.rooms.Get(k); r != nil || h.shard.Parked(roomActor(k), now) {
+		return r
+	}
+	var settle time.Time
+	if _, failed := h.shard.Failed(roomActor(k)); failed || h.settling {
+		settle = now.Add(h.users.Config().Settle)
+	}
+	cfg := h.roomConfig(k)
+	cfg.TracksConnected = cfg.Grows && h.On.TracksConnected(k)
+	r := &room{host: h, state: occupancy.New(cfg, h.floor, settle)}
+	if name, ok := link.ChannelOf(k.User); ok {
+		r.channel = &channel{name: name}
+	}
+	return h.rooms.Activate(k, r)
+}
+
+func (h *Host) roomConfig(k core.Key) occupancy.Config {
+	cfg := h.cfg.Room
+	if link.IsChannel(k.User) {
+		cfg.Channel, cfg.Occupants, cfg.Places = true, link.MaxChannelMembers, 200_000
+	} else {
+		cfg.Grows = wire.ValidRoom(k.User) // a persistent room may have any size
+	}
+	return cfg
+}
+
+func (h *Host) sendToAll(in occupancy.Input) {
+	for _, r := range h.rooms.All() {
+		r.send(in, nil)
+	}
+}
+
+// recoverRoom asks for the whole shard again, because edge nodes cannot announce a single room.
+func (h *Host) recoverRoom(core.Key, time.Time) {
+	for _, e := range h.shard.Edges() {
+		h.shard.RequestAnnouncement(e, core.Key{})
+	}
+}
+
+func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, _ time.Time) {
+	if change == shard.EdgeLost {
+		h.sendToAll(occupancy.EdgeLost{Edge: e})
+	}
+}
+
+func (h *Host) extendGraceInStorm(now time.Time) {
+	if h.users.State().Storm() {
+		h.sendToAll(occupancy.ExtendGrace{Until: now.Add(h.users.Config().StormGrace)})
+	}
+}
+
+// endSettling lets the rooms publish once presence has settled. Edge nodes announce their rooms last, so it also waits
+// for the announcements that have begun.
+func (h *Host) endSettling() {
+	if h.settling && !h.users.State().Settling() && !h.shard.Announcing() {
+		h.settling = false
+		h.sendToAll(occupancy.Settled{})
+	}
+}
+
+// handOver passes the places in grace to the shard's next leader.
+func (h *Host) handOver(reserve func(proto.Message) *link.Handover, now time.Time) {
+	for k, r := range h.rooms.All() {
+		for _, p := range r.state.Handovers() {
+			e := &p.Enter
+			enter := &link.RoomEnter{Occupy: true, Info: e.Info, InfoAt: e.InfoAt, Occupant: &link.Occupant{
+				User: e.User, State: uint32(e.State), Term: e.Version.Term, Version: e.Version.Number, Hidden: e.Hidden,
+				Sight: e.Sight, EnteredAt: e.EnteredAt}}
+			place := &link.HandedPlace{Edge: e.Conn.Edge, Incarnation: e.Conn.Incarnation, Reason: uint32(p.Reason),
+				LeftMs: p.Until.Sub(now).Milliseconds(),
+				Enter: &link.RoomCommand{App: k.App, Room: k.User, User: e.User,
+					Session: e.Session, Conn: e.Conn.ID, Attempt: e.Attempt,
+					What: &link.RoomCommand_Enter{Enter: enter}}}
+			m := reserve(place)
+			m.Places = append(m.Places, place)
+		}
+	}
+}
+
+func (h *Host) takeOver(m *link.Handover, waited time.Duration, now time.Time) {
+	for _, p := range m.GetPlaces() {
+		c, until := p.GetEnter(), now.Add(presencehost.Duration(p.GetLeftMs())-waited)
+		if !h.shard.Holds(roomOf(c), link.KindRoom) || c.GetEnter() == nil || !until.After(now) {
+			continue
+		}
+		if r := h.activate(roomOf(c), now); r != nil {
+			r.send(occupancy.Handover{Enter: decodeEnter(core.Edge{Name: p.Edge, Incarnation: p.Incarnation}, c),
+				Reason: presencehost.Enum[core.Reason](p.Reason), Until: until}, nil)
+		}
+	}
+}

@@ -1,0 +1,170 @@
+package occupancyhost
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/internal/presencehost"
+	"muster/actors/link"
+	"muster/actors/occupancy"
+	"muster/actors/presence"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+func roomOf(c *link.RoomCommand) core.Key { return core.Key{App: c.GetApp(), User: c.GetRoom()} }
+
+func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
+	switch b := m.GetBody().(type) {
+	case *link.Up_Room:
+		if code, why := h.routeCommand(m, b.Room, now); code != link.Code_OK {
+			h.shard.Reject(m, code, why)
+		}
+	case *link.Up_Typing:
+		t := b.Typing
+		if r := h.rooms.Get(core.Key{App: t.GetApp(), User: t.GetRoom()}); r != nil {
+			r.send(occupancy.Typing{User: t.User, Conn: shard.Sender(m).Conn(t.Conn), Kind: t.Kind, Stop: t.Stop}, nil)
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+// routeCommand gives a command to its room, or returns why it is rejected.
+func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (link.Code, string) {
+	k, e := roomOf(c), shard.Sender(m)
+	in := h.decodeCommand(e, c)
+	enter, enters := in.(occupancy.Enter)
+	_, lists := in.(occupancy.List)
+	r := h.rooms.Get(k)
+	switch {
+	case in == nil || !h.shard.Holds(k, link.KindRoom):
+		h.shard.Stats.Malformed.Add(1)
+		return link.Code_BAD_REQUEST, "no such command or room in this shard"
+	case link.IsChannel(k.User) && !h.cfg.Channels:
+		return link.Code_BAD_REQUEST, channelsDisabled
+	case enters && c.Call == 0: // the edge node already holds the place
+		if h.checkPlaces(e, k, []occupancy.Enter{enter}, now) == nil {
+			return link.Code_OK, ""
+		}
+	case (enters || c.GetList()) && !h.admits(k, c.User, now):
+		return link.Code_NOT_FOUND, "there is no room " + k.User
+	case lists && (h.settling || r != nil && r.state.Settling()):
+		return link.Code_UNAVAILABLE, presencehost.Recovering
+	case r == nil && !enters && !h.shard.Parked(roomActor(k), now): // an empty room needs no activation to answer
+		if c.Call != 0 {
+			empty := occupancy.New(h.roomConfig(k), h.floor, time.Time{})
+			h.shard.Send(e, encodeReply(c, empty.Step(now, occupancy.List{}).Reply))
+		}
+		return link.Code_OK, ""
+	}
+	if r == nil {
+		if r = h.activate(k, now); r == nil {
+			return link.Code_BUSY, shard.Suspended
+		}
+	}
+	r.send(in, m)
+	return link.Code_OK, ""
+}
+
+// decodeCommand returns nil if the command is empty.
+func (h *Host) decodeCommand(e core.Edge, c *link.RoomCommand) occupancy.Input {
+	switch w := c.GetWhat().(type) {
+	case *link.RoomCommand_Enter:
+		return decodeEnter(e, c)
+	case *link.RoomCommand_Leave:
+		in := occupancy.Leave{
+			User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), Attempt: c.Attempt, Cause: core.Cause(w.Leave)}
+		if session := c.Grace; session != nil {
+			class, asked := presencehost.Enum[presence.Class](session.Class), presencehost.Duration(session.GraceMs)
+			in.Grace = new(h.users.Config().Grace(class, session.Inactive, asked, in.Cause))
+		}
+		return in
+	case *link.RoomCommand_List:
+		return occupancy.List{After: c.After, Limit: int(min(c.Limit, math.MaxInt32))}
+	case *link.RoomCommand_Update:
+		o := w.Update
+		return occupancy.Update{
+			User: c.User, State: core.State(o.GetState()), Version: versionOf(o), Hidden: o.GetHidden(),
+			Sight: o.GetSight()}
+	}
+	return nil
+}
+
+func decodeEnter(e core.Edge, c *link.RoomCommand) occupancy.Enter {
+	w, o := c.GetEnter(), c.GetEnter().GetOccupant()
+	return occupancy.Enter{User: c.User, Session: c.Session, Conn: e.Conn(c.Conn), Attempt: c.Attempt,
+		Occupy: w.GetOccupy(), Subscribe: w.GetSubscribe(), Info: w.GetInfo(), InfoAt: w.GetInfoAt(),
+		EnteredAt: o.GetEnteredAt(), State: core.State(o.GetState()), Version: versionOf(o), Hidden: o.GetHidden(),
+		Sight: o.GetSight()}
+}
+
+func versionOf(o *link.Occupant) core.Version {
+	return core.Version{Term: o.GetTerm(), Number: o.GetVersion()}
+}
+
+// applyAnnouncement replaces an edge node's places in all rooms.
+func (h *Host) applyAnnouncement(e core.Edge, all *link.Announce, now time.Time) {
+	places := map[core.Key][]occupancy.Enter{}
+	for _, c := range all.Rooms {
+		if k := roomOf(c); c.GetEnter() != nil && h.shard.Holds(k, link.KindRoom) {
+			places[k] = append(places[k], decodeEnter(e, c))
+		}
+	}
+	for k, r := range h.rooms.All() {
+		if places[k] == nil {
+			r.send(occupancy.Announce{Edge: e}, nil)
+		}
+	}
+	byKey := func(a, b core.Key) int { return cmp.Or(cmp.Compare(a.App, b.App), cmp.Compare(a.User, b.User)) }
+	for _, k := range slices.SortedFunc(maps.Keys(places), byKey) {
+		if r := h.activate(k, now); r != nil {
+			r.send(occupancy.Announce{Edge: e, Places: h.checkPlaces(e, k, places[k], now)}, nil)
+		}
+	}
+}
+
+// admits reports whether a user may enter a room or list its occupants. Only persistent rooms restrict that.
+func (h *Host) admits(k core.Key, user string, now time.Time) bool {
+	return user == "" || !wire.ValidRoom(k.User) || h.On.Admits(k, user, now)
+}
+
+// checkPlaces returns those of an edge node's places that a room still admits, and sends the edge node the verdict.
+func (h *Host) checkPlaces(e core.Edge, k core.Key, places []occupancy.Enter, now time.Time) (kept []occupancy.Enter) {
+	if !wire.ValidRoom(k.User) {
+		return places
+	}
+	m := &link.Admission{App: k.App, Room: k.User}
+	for _, p := range places {
+		if h.admits(k, p.User, now) {
+			kept, m.Admitted = append(kept, p), append(m.Admitted, p.User)
+		} else {
+			m.Expelled = append(m.Expelled, p.User)
+		}
+	}
+	h.shard.Send(e, &link.Down{Body: &link.Down_Admission{Admission: m}})
+	return kept
+}
+
+// Expel has all edge nodes end the places of those users whom a persistent room no longer admits. It checks the given
+// users, or with all set every user who has a place, which reads a row for each.
+func (h *Host) Expel(k core.Key, users []string, all bool) {
+	if !all && users == nil || h.Room(k) == nil {
+		return
+	}
+	if all {
+		users = h.Room(k).Users()
+	}
+	now := h.shard.Now()
+	if users = slices.DeleteFunc(users, func(user string) bool { return h.admits(k, user, now) }); len(users) > 0 {
+		m := &link.Admission{App: k.App, Room: k.User, Expelled: users}
+		for _, e := range h.shard.Edges() {
+			h.shard.Send(e, &link.Down{Body: &link.Down_Admission{Admission: m}})
+		}
+	}
+}

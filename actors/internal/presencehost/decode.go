@@ -1,0 +1,203 @@
+package presencehost
+
+import (
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/shard"
+)
+
+func newWatcher(user string, hidden uint32) presence.Watcher {
+	return presence.Watcher{User: user, Hidden: decodeMask(hidden)}
+}
+
+// decodeMask drops the bits that are not fields.
+func decodeMask(m uint32) presence.Mask { return presence.Mask(m) & presence.AllFields }
+
+// Duration converts milliseconds from a message, and saturates instead of overflowing.
+func Duration(d int64) time.Duration {
+	const most = int64(1<<63-1) / int64(time.Millisecond)
+	return time.Duration(min(max(d, -most), most)) * time.Millisecond
+}
+
+// Enum converts an enumeration from a message. A number out of range becomes 255, which state machines reject.
+func Enum[T ~uint8](v uint32) T { return T(min(v, 255)) }
+
+func decodeAttach(e core.Edge, a *link.Attach) presence.Attach {
+	in := presence.Attach{
+		Conn: e.Conn(a.GetConn()), Session: a.GetSession(), Resume: a.GetResume(), Device: a.GetDevice(),
+		Class: Enum[presence.Class](a.GetClass()), Attempt: a.GetAttempt(), Away: a.GetAway(),
+		Inactive: a.GetInactive(),
+		ActiveAt: core.FromMillis(a.GetActiveAt()), Grace: Duration(a.GetGraceMs()), IssuedAt: a.GetIat(),
+		JTI: a.GetJti(), Client: a.GetClient(),
+		Idle: Duration(a.GetAwayAfterMs()), Guest: Duration(a.GetGuestMs()),
+	}
+	if p := a.GetOutbox(); p != nil {
+		in.Outbox = &presence.Position{Epoch: p.GetEpoch(), Offset: p.GetOffset()}
+	}
+	for _, c := range a.GetClaims() {
+		in.Claims = append(in.Claims, decodeClaim(c))
+	}
+	return in
+}
+
+func decodeDetach(e core.Edge, d *link.Detach) presence.Detach {
+	return presence.Detach{Conn: e.Conn(d.GetConn()), Session: d.GetSession(), Attempt: d.GetAttempt(),
+		Cause: Enum[presence.Cause](uint32(d.GetCause())), Inactive: d.GetInactive(), Away: d.GetAway(),
+		ActiveAt: core.FromMillis(d.GetActiveAt())}
+}
+
+// decodeAct returns the input for a command, or nil if it is invalid.
+func decodeAct(e core.Edge, a *link.Act) presence.Input {
+	session, c := a.GetSession(), e.Conn(a.GetConn())
+	switch w := a.GetWhat().(type) {
+	case *link.Act_Claim:
+		return presence.SetClaim{Session: session, Conn: c, Claim: decodeClaim(w.Claim)}
+	case *link.Act_EndClaim:
+		return presence.EndClaim{Session: session, Conn: c, ID: w.EndClaim}
+	case *link.Act_Invisible:
+		return presence.SetInvisible{Session: session, Conn: c, On: w.Invisible}
+	case *link.Act_Audience:
+		return decodeAudience(w.Audience)
+	case *link.Act_Relations:
+		return presence.SetRelations{Block: w.Relations.GetBlock(), Unblock: w.Relations.GetUnblock(),
+			Each: w.Relations.GetEach()}
+	case *link.Act_Kick:
+		k := w.Kick
+		return presence.Kick{Device: k.GetDevice(), Session: k.GetSession(), Reason: k.GetReason(), Close: k.GetClose()}
+	case *link.Act_Revoke:
+		r := w.Revoke
+		return presence.Revoke{Before: r.GetBefore(), JTI: r.GetJti(), Until: r.GetUntil()}
+	case *link.Act_Contact:
+		if w.Contact.GetUser() == a.GetUser() {
+			return nil
+		}
+		return presence.Contact{Session: session, Conn: c, User: w.Contact.GetUser(),
+			Action: Enum[presence.ContactAction](w.Contact.GetAction())}
+	case *link.Act_Publish:
+		if p := decodePublish(w.Publish); p != nil {
+			return *p
+		}
+		return nil
+	case *link.Act_NotifyWhen:
+		if w.NotifyWhen.GetUser() == a.GetUser() {
+			return nil
+		}
+		in := decodeNotifyWhen(w.NotifyWhen)
+		in.Hidden = 0
+		return in
+	case *link.Act_Device:
+		d := w.Device
+		if d.GetDead() != "" {
+			return presence.DropToken{Token: d.Dead}
+		}
+		return presence.SetDevice{Session: session, Conn: c, Device: d.GetDevice(), Provider: d.GetProvider(),
+			Token: d.GetToken(), Forget: d.GetForget()}
+	case *link.Act_Ack:
+		return presence.AckOutbox{Device: w.Ack.GetDevice(), Epoch: w.Ack.GetEpoch(), Offset: w.Ack.GetOffset()}
+	case *link.Act_Erase:
+		return presence.Erase{Naming: a.GetNaming(), Messages: a.GetMessages()}
+	case *link.Act_Command:
+		return presence.Command{Session: session, Conn: c, Wire: w.Command}
+	case *link.Act_Purge:
+		return presence.Purge{Epoch: w.Purge}
+	case *link.Act_Import:
+		in := presence.Import{Replace: w.Import.GetReplace(), Add: w.Import.GetAdd(), Each: w.Import.GetEach(),
+			Check: w.Import.GetCheck()}
+		for _, r := range w.Import.GetRows() {
+			if r.GetUser() == a.GetUser() {
+				return nil
+			}
+			in.Rows = append(in.Rows, decodeContact(r))
+		}
+		return in
+	}
+	return nil
+}
+
+// decodePublish returns nil if the client ID is invalid.
+func decodePublish(p *link.Publish) *presence.Publish {
+	in := &presence.Publish{Sender: p.GetSender(), ClientID: p.GetClientId(), Body: p.GetBody(),
+		Digest: shard.Digest(p.GetBody()),
+		Class:  Enum[presence.Urgency](p.GetClass()), TTL: Duration(p.GetTtlMs()), Collapse: p.GetCollapse(),
+		AnyDevice: p.GetAnyDevice()}
+	if len(p.GetId()) != len(in.ID) {
+		return nil
+	}
+	copy(in.ID[:], p.GetId())
+	return in
+}
+
+func decodeNotifyWhen(n *link.NotifyWhen) presence.NotifyWhen {
+	return presence.NotifyWhen{User: n.GetUser(), TTL: Duration(n.GetTtlMs()), End: n.GetEnd(),
+		Hidden: decodeMask(n.GetHidden())}
+}
+
+func decodeContact(r *link.ContactRow) presence.RelationRow {
+	out := presence.RelationRow{User: r.GetUser()}
+	for _, f := range []struct {
+		on  bool
+		bit presence.Relation
+	}{{r.GetTo(), presence.RelationTo}, {r.GetFrom(), presence.RelationFrom},
+		{r.GetPendingOut(), presence.RelationPendingOut},
+		{r.GetPendingIn(), presence.RelationPendingIn}, {r.GetApproved(), presence.RelationApproved},
+		{r.GetBlocked(), presence.RelationBlocked}} {
+		if f.on {
+			out.Relation |= f.bit
+		}
+	}
+	return out
+}
+
+// decodeClaim converts a claim from an edge node.
+//
+//copy:fields presence.Claim from link.Claim
+//copy:without Session: the command says whose it is
+func decodeClaim(c *link.Claim) presence.Claim {
+	out := presence.Claim{
+		State: Enum[presence.State](c.GetState()), Priority: int(c.GetPriority()), TTL: Duration(c.GetTtlMs()),
+	}
+	copyDecodeClaim(&out, c)
+	return out
+}
+
+func decodeAudience(a *link.Audience) presence.SetAudience {
+	var in presence.SetAudience
+	for _, r := range a.GetRules() {
+		in.Rules = append(in.Rules, presence.FieldRule{Field: Enum[presence.Mask](r.GetField()),
+			Rule: Enum[presence.Rule](r.GetRule()), Users: r.GetUsers()})
+	}
+	for _, t := range a.GetGrants() {
+		in.Grants = append(in.Grants,
+			presence.Grant{To: t.GetTo(), Fields: decodeMask(t.GetFields()), TTL: Duration(t.GetTtlMs())})
+	}
+	return in
+}
+
+func decodeActive(e core.Edge, r *link.Active) presence.Active {
+	in := presence.Active{Conn: e.Conn(r.GetConn()), Session: r.GetSession(), Away: r.GetAway(),
+		ActiveAt: core.FromMillis(r.GetActiveAt())}
+	if r != nil {
+		in.Inactive = r.Inactive
+	}
+	return in
+}
+
+func decodeWatched(k core.Key, w *link.Watched) presence.Watched {
+	n := min(len(w.Watchers), len(w.Masks))
+	out := presence.Watched{Key: k, Watchers: make([]presence.Watcher, n), Masks: make([]presence.Mask, n)}
+	for i := range n {
+		out.Watchers[i], out.Masks[i] = watcherAt(w.Watchers, w.Hidden, i), presence.Mask(w.Masks[i])
+	}
+	return out
+}
+
+// watcherAt returns a watcher from parallel lists, of which hidden may be shorter.
+func watcherAt(users []string, hidden []uint32, i int) presence.Watcher {
+	if i >= len(hidden) {
+		return presence.Watcher{User: users[i]}
+	}
+	return newWatcher(users[i], hidden[i])
+}

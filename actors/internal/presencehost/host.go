@@ -1,0 +1,210 @@
+package presencehost
+
+import (
+	"sync/atomic"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/actors/shard"
+)
+
+// Config is shared by the hosts of all shards of a node.
+type Config struct {
+	Presence *presence.Config
+	Names    *presence.Names
+	Stats    *UserStats
+	Linger   time.Duration
+	Graph    func(app string, users []string, done func(contacts map[string][]string, err error))
+	Audit    func(shard uint32, term, index uint64, clientID string)
+}
+
+// UserStats counts what the users of a node have done.
+type UserStats struct {
+	Users       atomic.Int64  // gauge: active users
+	Loads       atomic.Uint64 // users read from the store
+	ResumeAhead atomic.Uint64 // devices that resumed beyond the end of their outbox: acknowledged data was lost
+
+	ReadBackIn    [len(readBackBuckets) + 1]atomic.Uint64 // activations, by how long it took to read the user
+	ReadBackNanos atomic.Uint64                           // the sum of those times
+}
+
+var readBackBuckets = [...]float64{5e-6, 10e-6, 20e-6, 50e-6, 100e-6, 200e-6, 500e-6, 1e-3, 5e-3, 20e-3}
+
+// ReadBackBuckets returns the upper bounds of ReadBackIn, in seconds. The last bucket has none.
+func (*UserStats) ReadBackBuckets() []float64 { return readBackBuckets[:] }
+
+// Hooks let other features take part in a user's steps. Those with a proposal commit together with the user's change.
+type Hooks struct {
+	// Erased removes what a feature stores about a user. With messages, what the user has written goes too.
+	Erased shard.Hook[func(p *shard.Proposal, k core.Key, messages bool, now time.Time)]
+	// Record sees each of a user's records as it is added to a proposal.
+	Record shard.Hook[func(p *shard.Proposal, k core.Key, r presence.Record, now time.Time)]
+	// Stepped follows each step. lessActive is true if the step has lowered User.ActiveUntil.
+	Stepped shard.Hook[func(k core.Key, lessActive bool, records []presence.Record, now time.Time)]
+	// Message decodes a message from a durable actor to a user. It returns nil for another feature's message.
+	Message shard.Hook[func(t *link.Transfer) presence.Transferred]
+	// Explain and Counts add to the answers to these queries.
+	Explain shard.Hook[func(k core.Key, x *Explanation)]
+	Counts  shard.Hook[func(counts map[string]uint64)]
+	// PushEnabled reports whether push tokens are in use. It must be set.
+	PushEnabled func() bool
+}
+
+// Host runs the users of one shard.
+//
+// Every input for a user passes through state, which counts it, so that a user is never passivated with an input on its
+// way. A user's changes reach state, and through it the watchers, only after their records are committed.
+type Host struct {
+	On Hooks
+
+	cfg     *Config
+	shard   *shard.Shard
+	storage *shard.Storage
+	users   *shard.Kind[*user]
+	state   *presence.Shard // nil while the shard is closed
+	version uint64          // of state after its last step; versions continue from it after a restart
+	records records
+	graph   graph
+	untold  bool // the row at row.NamesToldKey is deleted, or is about to be
+}
+
+// New adds presence to a shard.
+func New(s *shard.Shard, cfg *Config) *Host {
+	h := &Host{cfg: cfg, shard: s, storage: &s.Storage}
+	h.users = shard.Register[*user](s, shard.KindSpec{
+		Placement: link.KindUser, Active: &cfg.Stats.Users, Lost: h.recoverUser, Expire: h.wakeIfInactive,
+		EncodeTransfer: encodeTransfer, DecodeTransfer: h.decodeTransfer,
+		IgnoreLimit: h.noteUntold, Rejected: h.deliverRejection,
+	})
+	s.On.Start.Add(h.start)
+	s.On.Stop.Add(h.stop)
+	s.On.Message.Add(h.handleMessage)
+	s.On.Query.Add(h.answerQuery)
+	s.On.Announce.Add(h.applyAnnouncement)
+	s.On.Edge.Add(h.applyEdgeChange)
+	s.On.HandOver.Add(h.handOver)
+	s.On.TakeOver.Add(h.takeOver)
+	s.On.Second.Add(h.exchangeLoad)
+	s.On.Timers.Add(h)
+	s.On.Lazy.Add(&h.records)
+	if cfg.Graph != nil {
+		s.On.Minute.Add(h.graph.dropStale)
+		s.On.EndTurn.Add(h.graph.sendRequests)
+	}
+	return h
+}
+
+// State returns the shard's presence. The caller must not step it.
+func (h *Host) State() *presence.Shard { return h.state }
+
+// Config returns the rules of presence.
+func (h *Host) Config() *presence.Config { return h.cfg.Presence }
+
+func (h *Host) start(start shard.Start, now time.Time) {
+	if start.NewTerm {
+		h.version, h.untold, h.records = 0, false, records{host: h}
+		h.markNamesTold()
+	}
+	if start.NewTerm || start.ClockWentBack {
+		h.graph = graph{host: h}
+	}
+	online := h.storage.ScanIndex(row.AllOnline(), row.ParseOnline)
+	now = h.shard.Now() // the scan may take a while
+	h.state = presence.NewShard(h.cfg.Presence, h.cfg.Names, presence.Open{At: now, Term: h.shard.Term(),
+		Barrier: start.Awaited, Unmet: !start.AllKnown, Draining: start.Draining, Online: online, Version: h.version})
+	for _, e := range start.Linked {
+		h.state.Step(now, presence.EdgeUp{Edge: e})
+	}
+}
+
+func (h *Host) stop() {
+	if h.state != nil {
+		h.state.Close()
+	}
+	h.state, h.records = nil, records{}
+}
+
+// step steps the shard's presence and carries out its effects. cause, which may be nil, is the message that a
+// presence.Deliver came from. Its user answers it.
+func (h *Host) step(in presence.ShardInput, cause *link.Up, now time.Time) {
+	effects := h.state.Step(now, in)
+	h.version = h.state.Version()
+	for _, m := range effects.Edges {
+		h.shard.Send(m.Edge, encodeMessage(m.Message))
+	}
+	asked, _ := in.(presence.Deliver)
+	for _, u := range effects.Users {
+		if u.Key == asked.Key {
+			h.deliver(u, cause, now)
+			cause = nil
+		} else {
+			h.deliver(u, nil, now)
+		}
+	}
+	for _, k := range effects.Stop {
+		if u := h.users.Get(k); u != nil {
+			u.Passivate()
+		}
+	}
+}
+
+// send gives a user an input that expects no reply.
+func (h *Host) send(k core.Key, in presence.Input, now time.Time) {
+	h.step(presence.Deliver{Key: k, In: in}, nil, now)
+}
+
+// Deadline implements shard.Timer.
+func (h *Host) Deadline() (time.Time, bool) { return h.state.Deadline() }
+
+// Fire implements shard.Timer.
+func (h *Host) Fire(now time.Time) { h.step(presence.Tick{}, nil, now) }
+
+// exchangeLoad reports the shard's counts to the storm guard and gives it the cluster's.
+func (h *Host) exchangeLoad(now time.Time) {
+	sessions, lost := h.shard.ReportLoad(h.state.Load(now))
+	h.step(presence.Cluster{Sessions: sessions, Lost: lost}, nil, now)
+}
+
+func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Time) {
+	switch change {
+	case shard.EdgeUp:
+		h.step(presence.EdgeUp{Edge: e}, nil, now)
+	case shard.EdgeUnreachable:
+		h.step(presence.EdgeDown{Edge: e}, nil, now)
+	case shard.EdgeDead:
+		h.step(presence.EdgeDead{Edge: e}, nil, now)
+	case shard.EdgeDraining, shard.EdgeUndrained:
+		h.step(presence.EdgeDraining{Edge: e, On: change == shard.EdgeDraining}, nil, now)
+	}
+}
+
+// recoverUser asks the edge nodes to announce a user whose activation was discarded.
+func (h *Host) recoverUser(k core.Key, now time.Time) {
+	if h.step(presence.ActivationLost{Key: k}, nil, now); h.storage.Waiting(core.Actor{Key: k}) > 0 {
+		h.wakeIfInactive(k, now) // to publish the effect of the steps that are still in flight
+	}
+}
+
+// wakeIfInactive lets a user process what has expired. An active user has a deadline for that.
+func (h *Host) wakeIfInactive(k core.Key, now time.Time) {
+	if h.users.Get(k) == nil {
+		h.send(k, presence.Wake{}, now)
+	}
+}
+
+// Publisher returns a function that sends pushes to the edge nodes with sessions of a user, or nil if there are none.
+func (h *Host) Publisher(k core.Key, pushes []*link.RoomSaid) func() {
+	if len(pushes) == 0 {
+		return nil
+	}
+	return func() {
+		for _, m := range pushes {
+			for _, e := range h.state.Edges(k) {
+				h.shard.Send(e, &link.Down{Body: &link.Down_Said{Said: m}})
+			}
+		}
+	}
+}

@@ -1,0 +1,196 @@
+package presencehost
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/actors/row/userrow"
+)
+
+// readProfile reads a user's committed profile.
+func (h *Host) readProfile(k core.Key) (p userrow.Profile, err error) {
+	v, ok, err := h.storage.GetCommitted(row.ProfileKey(k))
+	if err == nil && ok {
+		p, err = userrow.DecodeProfile(v)
+	}
+	if err != nil {
+		return p, fmt.Errorf("profile: %w", err)
+	}
+	return p, nil
+}
+
+// uncommittedRecords iterates over a user's records that are not committed yet, in order.
+func (h *Host) uncommittedRecords(k core.Key) iter.Seq[presence.Record] {
+	return func(yield func(presence.Record) bool) {
+		q := h.pendingOf(k)
+		if q == nil {
+			return
+		}
+		for _, b := range q.proposed {
+			for _, r := range b.records {
+				if !yield(r) {
+					return
+				}
+			}
+		}
+		slices.Values(q.lazy)(yield)
+	}
+}
+
+// Erasing reports whether a user's erasure is proposed but not committed.
+func (h *Host) Erasing(k core.Key) bool {
+	return slices.ContainsFunc(slices.Collect(h.uncommittedRecords(k)), is[presence.Erased])
+}
+
+// readRecords returns all records of a user, in the order that Restore needs, and whether the user may have rows other
+// than the profile.
+func (h *Host) readRecords(k core.Key) (records []presence.Record, more bool, err error) {
+	h.cfg.Stats.Loads.Add(1)
+	p, err := h.readProfile(k)
+	if p.Marked {
+		records = append(records, p.Marker)
+	}
+	if err == nil && p.More {
+		records, err = h.scanRecords(k, records)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	for r := range h.uncommittedRecords(k) {
+		if p.Note(r); is[presence.Erased](r) {
+			records = nil
+		} else {
+			records = append(records, r)
+		}
+	}
+	now := h.shard.Now()
+	for i, r := range records {
+		if m, ok := r.(presence.Marker); ok && m.Clamp(now) {
+			records[i] = m
+		}
+	}
+	return records, p.More, nil
+}
+
+// scanRecords appends the records of all of a user's rows except the profile.
+func (h *Host) scanRecords(k core.Key, records []presence.Record) ([]presence.Record, error) {
+	var fault error
+	err := h.storage.Scan(row.AllButProfile(k), func(key, v []byte) bool {
+		r, err := userrow.Decode(key, v)
+		if fault = err; err == nil {
+			records = append(records, r)
+		}
+		return err == nil
+	})
+	if err = cmp.Or(err, fault); err != nil {
+		return nil, err
+	}
+	sortClaims(records)
+	return userrow.Salted(records, h.shard.Generation()), nil
+}
+
+// sortClaims sorts the claims, which are stored by ID, by the time they were set, because the newest one wins.
+func sortClaims(records []presence.Record) {
+	from := slices.IndexFunc(records, is[presence.ClaimSet])
+	if from < 0 {
+		return
+	}
+	to := from
+	for to < len(records) && is[presence.ClaimSet](records[to]) {
+		to++
+	}
+	slices.SortStableFunc(records[from:to], func(a, b presence.Record) int {
+		return a.(presence.ClaimSet).At.Compare(b.(presence.ClaimSet).At)
+	})
+}
+
+func (h *Host) restore(records []presence.Record, lastSeen time.Time) *presence.User {
+	u := presence.NewUser(h.cfg.Presence, lastSeen)
+	if len(records) > 0 {
+		u.Restore(records...)
+	}
+	return u
+}
+
+// activate reads a user back and activates them. It returns nil if the user is parked or cannot be read.
+func (h *Host) activate(k core.Key, now time.Time) *user {
+	if h.shard.Parked(core.Actor{Key: k}, now) {
+		return nil
+	}
+	begin := time.Now()
+	records, more, err := h.readRecords(k)
+	if err != nil {
+		h.park(k, err, now)
+		return nil
+	}
+	u := h.users.Activate(k, &user{host: h, state: h.restore(records, h.state.LastSeen(k)), moreRows: more})
+	took := time.Since(begin)
+	bucket, _ := slices.BinarySearch(readBackBuckets[:], took.Seconds())
+	h.cfg.Stats.ReadBackIn[bucket].Add(1)
+	h.cfg.Stats.ReadBackNanos.Add(uint64(took))
+	return u
+}
+
+// loadView gives presence.Shard the stored view of a user that it does not know, so that it can answer for them.
+func (h *Host) loadView(k core.Key, now time.Time) {
+	if !h.state.Known(k) {
+		if h.shard.Parked(core.Actor{Key: k}, now) {
+			return
+		}
+		records, _, err := h.readRecords(k)
+		if err != nil {
+			h.park(k, err, now)
+			return
+		}
+		stored, contacts := presence.StoredUser{Key: k}, h.graph.contactsOf(k)
+		if len(records) > 0 || contacts != nil {
+			u := h.restore(records, time.Time{})
+			if stored.Publish = u.Step(now, presence.Tick{}).Publish; contacts != nil {
+				stored.Publish = cmp.Or(u.Step(now, *contacts).Publish, stored.Publish)
+			}
+		}
+		h.step(stored, nil, now)
+	}
+	h.graph.request(k, now)
+}
+
+// loadViews calls loadView for those of some users who belong to this shard, and returns them.
+func (h *Host) loadViews(app string, users []string, now time.Time) []string {
+	users = h.LocalUsers(app, users)
+	for _, u := range users {
+		h.loadView(core.Key{App: app, User: u}, now)
+	}
+	return users
+}
+
+// View returns what a watcher sees of a user of this shard.
+func (h *Host) View(k core.Key, watcher string, now time.Time) presence.UserView {
+	h.loadView(k, now)
+	return h.state.ViewFor(now, k, presence.Watcher{User: watcher})
+}
+
+// Peek returns a user's current state without activating them. The caller must not step it.
+func (h *Host) Peek(k core.Key, now time.Time) *presence.User {
+	if u := h.users.Get(k); u != nil {
+		return u.state
+	}
+	records, _, err := h.readRecords(k)
+	h.shard.Must(err)
+	u := h.restore(records, time.Time{})
+	if contacts := h.graph.contactsOf(k); contacts != nil {
+		u.Step(now, *contacts)
+	}
+	return u
+}
+
+// park suspends a user whose rows cannot be read.
+func (h *Host) park(k core.Key, why error, now time.Time) {
+	h.shard.Config.Logger.Error("user cannot be loaded", "shard", h.shard.ID, "app", k.App, "id", k.User, "error", why,
+		"until", h.shard.Park(core.Actor{Key: k}, now))
+}

@@ -1,0 +1,112 @@
+package presencehost
+
+import (
+	"slices"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/shard"
+)
+
+func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
+	e := shard.Sender(m)
+	switch b := m.GetBody().(type) {
+	case *link.Up_Attach:
+		h.Route(m, b.Attach.GetApp(), b.Attach.GetUser(), decodeAttach(e, b.Attach), now)
+	case *link.Up_Detach:
+		h.Route(m, b.Detach.GetApp(), b.Detach.GetUser(), decodeDetach(e, b.Detach), now)
+	case *link.Up_Report:
+		for _, r := range b.Report.GetRows() {
+			h.Route(m, r.GetApp(), r.GetUser(), decodeActive(e, r), now)
+		}
+	case *link.Up_Ack:
+		a := b.Ack
+		h.Route(m, a.GetApp(), a.GetUser(), presence.AckOutbox{
+			Session: a.GetSession(), Conn: e.Conn(a.GetConn()), Epoch: a.GetEpoch(), Offset: a.GetOffset()}, now)
+	case *link.Up_Act:
+		k := core.Key{App: b.Act.GetApp(), User: b.Act.GetUser()}
+		if _, reload := b.Act.GetWhat().(*link.Act_Regraph); !reload || !h.shard.Holds(k, link.KindUser) {
+			h.Route(m, k.App, k.User, decodeAct(e, b.Act), now)
+			break
+		}
+		h.graph.reload(k, now)
+		h.shard.SendReply(&shard.Result{To: e, Reply: encodeReply(k, m, &presence.Reply{})})
+	case *link.Up_Interest:
+		i := b.Interest
+		h.step(presence.Interest{Call: i.GetCall(), Edge: e, App: i.GetApp(), Remove: i.GetRemove(),
+			Watcher: newWatcher(i.GetWatcher(), i.GetHidden()), Add: h.loadViews(i.GetApp(), i.GetAdd(), now)}, nil,
+			now)
+	case *link.Up_Query:
+		q := b.Query
+		h.step(presence.Query{Call: q.GetCall(), Edge: e, App: q.GetApp(),
+			Watcher: newWatcher(q.GetWatcher(), q.GetHidden()), Users: h.loadViews(q.GetApp(), q.GetUsers(), now)}, nil,
+			now)
+	case *link.Up_Typing:
+		t := b.Typing
+		if t.GetRoom() != "" {
+			return false
+		}
+		in := presence.Typing{App: t.GetApp(), User: t.GetUser(), To: t.GetTo(), Kind: t.GetKind(), Stop: t.GetStop()}
+		h.step(in, nil, now)
+	default:
+		return false
+	}
+	return true
+}
+
+// Route admits an input and gives it to its user, who answers m. m may be nil.
+func (h *Host) Route(m *link.Up, app, id string, in presence.Input, now time.Time) {
+	k := core.Key{App: app, User: id}
+	if in == nil || !h.shard.Holds(k, link.KindUser) {
+		h.shard.Stats.Malformed.Add(1)
+		h.shard.Reject(m, link.Code_BAD_REQUEST, "no such command or user in this shard")
+		return
+	}
+	if code, why := h.admit(in); code != link.Code_OK {
+		h.shard.Reject(m, code, why)
+		return
+	}
+	if attach, ok := in.(presence.Attach); ok {
+		attach.NoRoom = h.storage.LowOnSpace()
+		in = attach
+	}
+	h.step(presence.Deliver{Key: k, Edge: shard.Sender(m), In: in}, m, now)
+}
+
+// LocalUsers returns those of some users who belong to this shard, and counts a list with others as malformed.
+func (h *Host) LocalUsers(app string, users []string) []string {
+	foreign := func(u string) bool { return !h.shard.Holds(core.Key{App: app, User: u}, link.KindUser) }
+	if !slices.ContainsFunc(users, foreign) {
+		return users
+	}
+	h.shard.Stats.Malformed.Add(1)
+	return slices.DeleteFunc(slices.Clone(users), foreign)
+}
+
+func (h *Host) applyAnnouncement(e core.Edge, a *link.Announce, now time.Time) {
+	in := presence.Announce{Edge: e, ID: a.Id, Term: a.Term, SessionsDone: a.SessionsDone, Done: a.Done}
+	if a.User != "" {
+		in.Only = core.Key{App: a.App, User: a.User}
+	}
+	for _, session := range a.Sessions {
+		if k := (core.Key{App: session.GetApp(), User: session.GetUser()}); h.shard.Holds(k, link.KindUser) {
+			attach := decodeAttach(e, session)
+			attach.NoRoom = h.storage.LowOnSpace()
+			in.Sessions = append(in.Sessions, presence.UserAttach{Key: k, Attach: attach})
+		}
+	}
+	for _, w := range a.Watched {
+		if k := (core.Key{App: w.GetApp(), User: w.GetUser()}); h.shard.Holds(k, link.KindUser) {
+			h.loadView(k, now)
+			in.Watched = append(in.Watched, decodeWatched(k, w))
+		}
+	}
+	for _, seen := range a.Seen {
+		for _, u := range h.LocalUsers(seen.GetApp(), seen.GetUsers()) {
+			in.Seen = append(in.Seen, core.Key{App: seen.GetApp(), User: u})
+		}
+	}
+	h.step(in, nil, now)
+}

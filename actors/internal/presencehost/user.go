@@ -1,0 +1,229 @@
+package presencehost
+
+import (
+	"errors"
+	"time"
+
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/row/userrow"
+	"muster/actors/shard"
+)
+
+// user is an active user.
+type user struct {
+	shard.Activation
+	host     *Host
+	state    *presence.User
+	moreRows bool // the user may have rows other than the profile
+}
+
+// input is an input for a user, with the message to answer, which may be nil.
+type input struct {
+	in    presence.Input
+	cause *link.Up
+}
+
+// read fills in the answer to a query from a user's state. The answer follows the user's earlier output.
+type read struct {
+	query *shard.Query
+	fill  func(*presence.User)
+}
+
+// result is the output of a user's step.
+type result struct {
+	shard.Result
+	user    *user
+	publish *presence.Shown
+	effects *effects // nil for most steps
+	seen    uint32   // inputs handled
+	silent  bool     // the step handled no input and published nothing, so presence.Shard needs no report
+	idle    bool     // the user can be passivated
+	drained bool     // not a step: the user's last record was committed
+}
+
+// effects is the less common output of a step.
+type effects struct {
+	closes   []presence.CloseConn // sent first
+	outbox   *presence.Delivery   // part of the reply
+	deliver  []presence.Delivery  // sent after the reply
+	contacts []presence.RelationRow
+	clientID string // of a published entry; audited before the reply
+}
+
+// deliver gives an input to a user, activating them if necessary.
+func (h *Host) deliver(to presence.ToUser, cause *link.Up, now time.Time) {
+	u := h.users.Get(to.Key)
+	if u == nil {
+		if u = h.activate(to.Key, now); u == nil {
+			h.shard.Reject(cause, link.Code_BUSY, shard.Suspended)
+			return
+		}
+		if contacts := h.graph.contactsOf(to.Key); contacts != nil {
+			h.send(to.Key, *contacts, now)
+		}
+		h.graph.request(to.Key, now)
+	}
+	in, err := u.completeInput(to.In, now)
+	if err != nil {
+		u.Stop()
+		h.park(to.Key, err, now)
+		h.shard.Reject(cause, link.Code_BUSY, shard.Suspended)
+		return
+	}
+	u.Post(&input{in, cause})
+}
+
+func (u *user) Deadline() (time.Time, bool) { return u.state.Deadline() }
+
+func (u *user) Handle(msg any, now time.Time) {
+	switch m := msg.(type) {
+	case *input:
+		u.step(m.in, m.cause, now)
+	case shard.Tick:
+		u.step(presence.Tick{}, nil, now)
+	case *read:
+		m.fill(u.state)
+		u.Emit(&result{Result: shard.Result{To: m.query.From, Reply: m.query.Message()}, user: u, silent: true})
+	}
+}
+
+func (u *user) Drained() {
+	if u.state.Idle() {
+		u.Emit(&result{user: u, seen: u.state.Seen(), silent: true, idle: true, drained: true})
+	}
+}
+
+// step applies an input and proposes its records. The rest of its output waits until they are committed.
+func (u *user) step(in presence.Input, cause *link.Up, now time.Time) {
+	h, activeUntil := u.host, u.state.ActiveUntil()
+	out := u.state.Step(now, in)
+	out.Records = userrow.ForVersion(out.Records, h.shard.Config.Records())
+	p, err := h.records.store(u, out.Records, now)
+	if err != nil && isReport(in) {
+		h.records.addLazy(u.pending(), out.Records)
+	} else if err != nil {
+		why := shard.DiskFull
+		if errors.Is(err, errNotUpgraded) {
+			why = err.Error()
+		}
+		u.Abort(err, h.shard.Reject(cause, link.Code_UNAVAILABLE, why))
+	}
+	_, ticked := in.(presence.Tick)
+	r := &result{user: u, publish: out.Publish, effects: effectsOf(&out, cause), seen: u.state.Seen(),
+		silent: ticked && out.Publish == nil, idle: u.state.Idle()}
+	if r.To, r.Reply = shard.Sender(cause), encodeReply(u.Key, cause, &out.Reply); p != nil {
+		r.Seq = h.storage.Status().Seq
+	}
+	if act := cause.GetAct(); out.Reply.AwaitsTransfers {
+		// A push reports it if a contact or a block is undone later. Nothing does for these two.
+		p.HoldReply(&r.Result, cause, act.GetNotifyWhen() != nil || act.GetDevice() != nil, now)
+	}
+	if t := cause.GetTransfer(); t != nil {
+		r.Outcome = shard.Outcome(t, link.Code(out.Reply.Code))
+	}
+	u.UpdateDeadline()
+	u.Emit(r)
+	for _, f := range h.On.Stepped {
+		f(u.Key, u.state.ActiveUntil() < activeUntil, out.Records, now)
+	}
+}
+
+// isReport reports whether an input states a fact instead of requesting a write. Such an input is applied even while
+// the disk is full. Its records, of things that have expired, are stored later, and if they are lost these expire
+// again.
+func isReport(in presence.Input) bool {
+	switch in := in.(type) {
+	case presence.Attach:
+		return in.NoRoom // otherwise the device may have been told that it is registered
+	case presence.Detach, presence.Active, presence.SetGraph, presence.EdgeSessions, presence.Handover,
+		presence.Presume, presence.EdgeLost, presence.ExtendGrace, presence.Tick, presence.Wake:
+		return true
+	}
+	return false
+}
+
+func effectsOf(out *presence.Output, cause *link.Up) *effects {
+	published := out.Reply.Published
+	if len(out.Closes)+len(out.Deliver)+len(out.Contacts) == 0 && out.Reply.Outbox == nil && published == nil {
+		return nil
+	}
+	e := &effects{closes: out.Closes, outbox: out.Reply.Outbox, deliver: out.Deliver, contacts: out.Contacts}
+	if published != nil && !published.Duplicate {
+		e.clientID = cause.GetAct().GetPublish().GetClientId()
+	}
+	return e
+}
+
+// Release closes connections before anything else learns of the step.
+func (r *result) Release() {
+	if r.effects == nil {
+		return
+	}
+	for _, c := range r.effects.closes {
+		r.user.host.shard.Send(c.Conn.Holder(), &link.Down{Body: &link.Down_Close{Close: &link.CloseConn{
+			App: r.user.Key.App, User: r.user.Key.User, Conn: c.Conn.ID, Code: c.Code, Reason: c.Reason}}})
+	}
+}
+
+// Publish updates the watchers and then replies, so that an edge node learns of an attach after the change it made.
+func (r *result) Publish(now time.Time) {
+	u, h := r.user, r.user.host
+	if u.Active() && !r.silent {
+		h.step(presence.StepReport{Key: u.Key, Seen: r.seen, Publish: r.publish}, nil, now)
+	}
+	if r.idle && u.Active() && u.Committed() && (r.silent && !r.drained || !u.linger(now)) {
+		h.step(presence.Passivate{Key: u.Key, Seen: r.seen}, nil, now)
+	}
+	if self := r.Reply.GetAttached().GetSelf(); self != nil {
+		self.Version = h.state.ViewFor(now, u.Key, presence.Watcher{}).Version
+	}
+	if r.effects == nil {
+		h.shard.SendReply(&r.Result)
+	} else {
+		r.replyWithEffects()
+	}
+}
+
+func (r *result) replyWithEffects() {
+	u, e, s := r.user, r.effects, r.user.host.shard
+	if audit := u.host.cfg.Audit; audit != nil && e.clientID != "" && r.Seq != 0 {
+		audit(s.ID, s.Term(), s.Storage.Status().LogIndex, e.clientID)
+	}
+	var batches []*link.OutboxBatch
+	if e.outbox != nil {
+		batches = u.readBatches(e.outbox)
+		if attached := r.Reply.GetAttached(); attached != nil {
+			attached.Outbox, batches = batches[0], batches[1:]
+		}
+	}
+	s.SendReply(&r.Result)
+	for _, b := range batches {
+		s.Send(e.outbox.Conn.Holder(), &link.Down{Body: &link.Down_Outbox{Outbox: b}})
+	}
+	for i := range e.deliver {
+		for _, b := range u.readBatches(&e.deliver[i]) {
+			s.Send(e.deliver[i].Conn.Holder(), &link.Down{Body: &link.Down_Outbox{Outbox: b}})
+		}
+	}
+	if len(e.contacts) > 0 && r.publish != nil {
+		m := &link.ContactsChanged{App: u.Key.App, User: u.Key.User, Rows: shard.MapList(e.contacts, encodeContact)}
+		for _, to := range r.publish.Edges {
+			s.Send(to, &link.Down{Body: &link.Down_Contacts{Contacts: m}})
+		}
+	}
+}
+
+// maxLingering is the number of active users in a shard above which none lingers.
+const maxLingering = 1024
+
+// linger keeps an idle user active for a while if reading them back takes more than the profile. A user who was sent
+// one message often gets another.
+func (u *user) linger(now time.Time) bool {
+	h := u.host
+	if !u.moreRows || h.cfg.Linger < 0 || h.users.Len() > maxLingering {
+		return false
+	}
+	u.TickBy(now.Add(h.cfg.Linger))
+	return true
+}

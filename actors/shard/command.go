@@ -1,0 +1,91 @@
+package shard
+
+import (
+	"fmt"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// routeCommand admits a command for a durable actor and gives it to that actor.
+func (s *Shard) routeCommand(m *link.Up, act *link.Act, now time.Time) {
+	key := core.Key{App: act.App, User: act.Room}
+	if act.List {
+		key.User = act.User
+	}
+	step := &DurableStep{Cause: m}
+	valid := decodeCommand(act, &step.In)
+	k := s.commandOwner(step.In.Command, !act.List)
+	if !valid || k == nil || !s.Holds(key, k.placement) {
+		s.Stats.Malformed.Add(1)
+		s.Reject(m, link.Code_BAD_REQUEST, "no such command or room in this shard")
+	} else if code, why := k.admit(key, &step.In); code != link.Code_OK {
+		s.Reject(m, code, why)
+	} else if d := k.activate(key, now); d == nil {
+		s.Reject(m, link.Code_BUSY, Suspended)
+	} else {
+		d.Post(step)
+	}
+}
+
+func (s *Shard) commandOwner(c *wire.Command, namesRoom bool) (owner *DurableKind) {
+	declared := wire.SpecOf(c.Name()).GetOwner()
+	for _, k := range s.durables {
+		if k.spec.Default && k.spec.ByRoom == namesRoom {
+			owner = k
+		} else if k.spec.Owner == declared && declared != wire.CommandSpec_OWNER_UNSPECIFIED {
+			return k
+		}
+	}
+	return owner
+}
+
+func (k *DurableKind) admit(key core.Key, in *kernel.Input) (link.Code, string) {
+	if k.spec.Admit != nil {
+		return k.spec.Admit(key, in)
+	}
+	return k.shard.Storage.Admit(DeclaredNeed(in.Command))
+}
+
+// decodeCommand fills in the input for a command. It returns false if the command lacks a valid client ID.
+func decodeCommand(act *link.Act, in *kernel.Input) bool {
+	in.User, in.Backend, in.Command = act.User, act.Session == "", act.GetCommand()
+	if in.Command == nil {
+		in.Command = &wire.Command{} // which every actor rejects as unknown
+	}
+	copy(in.ClientID[:], act.Id)
+	idempotent := true
+	switch m := in.Command.Method.(type) {
+	case *wire.Command_Send:
+		in.Digest = Digest(m.Send.Body)
+	case *wire.Command_Edit:
+		in.Digest = Digest(fmt.Sprint(m.Edit.Offset, m.Edit.Body))
+	default:
+		if idempotent = len(act.Id) > 0; idempotent {
+			in.Digest = Digest(string((&wire.Command{Method: m}).AppendJSON(nil)))
+		}
+	}
+	// The digest is of the original, so a retry is the same message whatever the moderation hook returns for it.
+	if act.Body != "" && wire.WrittenBy(in.Command) != nil {
+		in.Command = proto.CloneOf(in.Command) // the edge node still holds the command, and may send it again
+		w := wire.WrittenBy(in.Command)
+		*w.Body, *w.Preview = act.Body, act.Preview
+	}
+	return !idempotent || len(act.Id) == len(in.ClientID)
+}
+
+// commandReply returns nil if the command expects no reply.
+func commandReply(act *link.Act, r *kernel.Reply) *link.Down {
+	if act.GetCall() == 0 {
+		return nil
+	}
+	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{
+		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
+		Refused: r.Refused, Data: r.Data, Reply: r.Body,
+	}}}
+}

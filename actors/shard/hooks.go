@@ -1,0 +1,93 @@
+package shard
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/link"
+)
+
+// Hook is a list of callbacks, which run in the order in which they were added.
+type Hook[F any] []F
+
+// Add appends a callback.
+func (h *Hook[F]) Add(f F) { *h = append(*h, f) }
+
+// Hooks are the calls that a shard makes into its features. A feature adds its callbacks before the node starts. All
+// of them run in the shard's turn, and all but Stop only while the shard is open.
+type Hooks struct {
+	// Start builds a feature's state from the stored rows and discards what it had. No actor is active yet.
+	Start Hook[func(start Start, now time.Time)]
+	// Stop releases a feature's state when the term ends or the node stops. It may be called repeatedly.
+	Stop Hook[func()]
+
+	// Message handles a message that the shard does not handle itself. It returns false to pass the message on.
+	Message Hook[func(m *link.Up, now time.Time) bool]
+	// Query answers a query, or returns false to pass it on.
+	Query Hook[func(q *Query, now time.Time) bool]
+	// Announce receives each part of an edge node's announcement for the current term.
+	Announce Hook[func(e core.Edge, part *link.Announce, now time.Time)]
+	// Announced follows the last part of an announcement of the whole shard, with the Rooms and Follows of all parts.
+	Announced Hook[func(e core.Edge, all *link.Announce, now time.Time)]
+	// Edge reports a change of an edge node.
+	Edge Hook[func(e core.Edge, change EdgeChange, now time.Time)]
+
+	// HandOver collects what the next leader needs and no edge node can announce. For each item, reserve returns the
+	// message to append it to.
+	HandOver Hook[func(reserve func(item proto.Message) *link.Handover, now time.Time)]
+	// TakeOver applies what the previous leader handed over. The message has waited on this node for some time.
+	TakeOver Hook[func(h *link.Handover, waited time.Duration, now time.Time)]
+
+	// Second, Flush and Minute run periodically. Flush runs every two seconds, before deferred writes are proposed.
+	Second, Flush, Minute Hook[func(now time.Time)]
+	// EndTurn runs after each message.
+	EndTurn Hook[func()]
+	// Timers are deadlines that belong to no actor.
+	Timers Hook[Timer]
+	// Lazy are the features that hold writes back until the next flush.
+	Lazy Hook[LazyWriter]
+}
+
+// Start describes the situation in which a shard builds its state.
+type Start struct {
+	NewTerm       bool        // otherwise the shard restarts in its term, and its proposals are still in flight
+	ClockWentBack bool        // the reason for the restart: times that a feature has noted are in the future
+	Linked        []core.Edge // the edge nodes that have a link
+	Awaited       []core.Edge // the edge nodes that are expected to announce
+	AllKnown      bool        // gossip knows of no edge node beyond Awaited
+	Draining      bool        // an edge node is draining or did so recently, so its clients may return late
+}
+
+// EdgeChange is what happened to an edge node.
+type EdgeChange uint8
+
+const (
+	EdgeUp          EdgeChange = iota // it has a link and will announce
+	EdgeUnreachable                   // its link or its lease has ended; keep what it holds
+	EdgeLost                          // it is dead, replaced, or unreachable for too long; drop what it holds
+	EdgeDead                          // follows EdgeLost if the process is known to be gone
+	EdgeDraining
+	EdgeUndrained
+)
+
+// Timer is a deadline that the shard's timer serves. The shard asks for it after every message.
+type Timer interface {
+	Deadline() (at time.Time, ok bool)
+	// Fire is called once the deadline has passed.
+	Fire(now time.Time)
+}
+
+// LazyWriter holds writes that nobody waits for, so that many of them share a proposal.
+type LazyWriter interface {
+	HasLazyWrites() bool
+	// AddLazyWrites moves some or all of them into a proposal.
+	AddLazyWrites(p *Proposal, now time.Time)
+}
+
+func runAll(hook Hook[func(time.Time)], now time.Time) {
+	for _, f := range hook {
+		f(now)
+	}
+}

@@ -1,0 +1,213 @@
+package shard
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/row"
+)
+
+// Proposal is a list of writes that are committed together, with the transfers and events among them. A proposal of
+// more than maxSplitBytes is split and committed in order.
+type Proposal struct {
+	Writes []row.Write // released once the store has accepted them
+
+	storage     *Storage
+	seq         uint64
+	at          int64 // Unix ms
+	parts       []Part
+	deferred    []row.Write // those of Writes that came from Defer
+	uncommitted []string    // its keys in Storage.uncommitted
+	transfers   []*Transfer // sent once it is committed
+	lastEvent   uint64      // 0 if it has no event
+	done        func(error) // may be nil
+	size        int64       // bytes that count as in flight
+	counted     bool        // it changes the counters
+	byCommand   bool        // it is not background work
+	atomic      bool        // its rows only make sense together, so it may be as large as the store allows
+}
+
+// Part is one actor's share of a proposal.
+type Part interface {
+	// Settle is called when the proposal is committed or withdrawn, and returns the actor's queue.
+	Settle(committed bool) Queue
+}
+
+// The store accepts no proposal of more than 1 MiB.
+const (
+	maxSplitBytes  = 512 << 10
+	maxAtomicBytes = 1023 << 10
+)
+
+// NewProposal starts a proposal for a command.
+func (st *Storage) NewProposal(writes []row.Write) *Proposal {
+	return &Proposal{storage: st, byCommand: true, Writes: writes}
+}
+
+// AddPart ties an actor's commit queue to the proposal.
+func (p *Proposal) AddPart(part Part) { p.parts = append(p.parts, part) }
+
+// AddEvent appends an event about a user or a room to the shard's event log.
+func (p *Proposal) AddEvent(about core.Key, kind string, at time.Time, data string) {
+	st := p.storage
+	st.counters.Events++
+	p.lastEvent, p.counted = st.counters.Events, true
+	p.Writes = append(p.Writes, row.Put(row.EventKey(p.lastEvent), row.EncodeEvent(&row.Event{
+		App: about.App, User: about.User, Type: kind, At: core.Millis(at), Json: data,
+		Generation: st.shard.generation})))
+}
+
+// AddTransfer adds a transfer between two actors of an application. content must have only its content set.
+func (p *Proposal) AddTransfer(from, to core.Actor, content *row.Transfer, now time.Time) {
+	st := p.storage
+	st.counters.Transfers++
+	content.App, content.At, content.Generation = to.App, core.Millis(now), st.shard.generation
+	content.FromKind, content.From, content.ToKind, content.To = from.Kind, from.User, to.Kind, to.User
+	t := st.shard.transfers.newTransfer(st.counters.Transfers, content)
+	p.Writes = append(p.Writes, row.Put(row.TransferKey(t.seq), row.EncodeTransfer(content)))
+	p.transfers, p.counted = append(p.transfers, t), true
+}
+
+// AddMessage adds a transfer that carries a message of package kernel.
+func (p *Proposal) AddMessage(from, to core.Actor, body proto.Message, now time.Time) {
+	encoded, _ := proto.Marshal(body) // its strings were validated as UTF-8
+	p.AddTransfer(from, to, &row.Transfer{What: &row.Transfer_Told{Told: encoded}}, now)
+}
+
+// AddDeferred adds writes that were waiting for the next flush.
+func (p *Proposal) AddDeferred(now time.Time) {
+	st := p.storage
+	for _, lazy := range st.shard.On.Lazy {
+		lazy.AddLazyWrites(p, now)
+	}
+	p.Writes, p.deferred, st.deferred = append(p.Writes, st.deferred...), st.deferred, nil
+}
+
+// Propose submits the proposal after all earlier ones and returns its sequence number. The only error is ErrNoRoom.
+func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
+	st := p.storage
+	if p.counted { // first, so that no number is reused if only the beginning of a split proposal is stored
+		p.Writes = slices.Insert(p.Writes, 0, row.Put(row.CountersKey(), row.EncodeCounters(st.counters)))
+	}
+	first, writes := len(st.inFlight), p.Writes
+	for n := p.countFitting(); n < len(p.Writes); n = p.countFitting() {
+		st.enqueue(&Proposal{Writes: p.Writes[:n:n], byCommand: p.byCommand}, now)
+		p.Writes = p.Writes[n:]
+	}
+	st.enqueue(p, now)
+	if st.submit(); st.full {
+		st.withdraw(p, max(first, st.submitted))
+		return 0, ErrNoRoom
+	}
+	for _, w := range writes {
+		if w.End == nil && row.ReadUncommitted(w.Key) {
+			key := string(w.Key)
+			p.uncommitted, st.uncommitted[key] = append(p.uncommitted, key), uncommittedRow{p.seq, w.Value}
+		}
+	}
+	for _, t := range p.transfers {
+		st.shard.transfers.add(t)
+	}
+	return p.seq, nil
+}
+
+// countFitting returns how many of the writes fit into one proposal of the store.
+func (p *Proposal) countFitting() int {
+	size, most := 0, maxSplitBytes
+	if p.atomic {
+		most = maxAtomicBytes
+	}
+	for i := range p.Writes {
+		if size += sizeOf(&p.Writes[i]); size > most && i > 0 {
+			return i
+		}
+	}
+	return len(p.Writes)
+}
+
+func sizeOf(w *row.Write) int { return 8 + len(w.Key) + len(w.End) + len(w.Value) }
+
+func (st *Storage) enqueue(p *Proposal, now time.Time) {
+	st.seq++
+	p.seq, p.at = st.seq, now.UnixMilli()
+	for i := 0; p.byCommand && i < len(p.Writes); i++ {
+		p.size += int64(sizeOf(&p.Writes[i]))
+	}
+	st.inFlight = append(st.inFlight, p)
+	st.addBytes(p.size)
+}
+
+// withdraw takes back a proposal, whose pieces are in inFlight from first on. Its deferred writes wait again.
+func (st *Storage) withdraw(p *Proposal, first int) {
+	st.Defer(p.deferred...)
+	st.seq -= uint64(len(st.inFlight) - first)
+	for _, piece := range st.inFlight[first:] {
+		st.addBytes(-piece.size)
+	}
+	st.inFlight = st.inFlight[:first]
+	for _, part := range slices.Backward(p.parts) {
+		st.dropIfEmpty(part.Settle(false))
+	}
+}
+
+// submit gives the store the proposals that it has not accepted yet, in order.
+func (st *Storage) submit() {
+	s := st.shard
+	for st.submitted < len(st.inFlight) {
+		p := st.inFlight[st.submitted]
+		row.Stamp(p.Writes, s.Config.Records())
+		err := s.Config.Store.Propose(s.ID, s.term, p.seq, p.at, p.Writes)
+		full := errors.Is(err, ErrNoRoom)
+		if full && !st.full {
+			s.Config.Logger.Warn("the disk is full; the shard rejects all durable writes", "shard", s.ID)
+		} else if !full && st.full {
+			s.Config.Logger.Info("the disk is no longer full; the shard accepts writes again", "shard", s.ID)
+		}
+		if st.full = full; err != nil {
+			s.Stats.Refused.Add(1)
+			return
+		}
+		p.Writes = nil
+		st.submitted++
+		s.Stats.Proposals.Add(1)
+	}
+}
+
+// Defer keeps writes that nobody waits for until the next flush. They are lost if the term ends first.
+func (st *Storage) Defer(writes ...row.Write) { st.deferred = append(st.deferred, writes...) }
+
+// Flush proposes all deferred and lazy writes. While the disk is full, it probes whether there is space again.
+func (st *Storage) Flush(now time.Time) {
+	st.submit()
+	for slices.ContainsFunc(st.shard.On.Lazy, LazyWriter.HasLazyWrites) || len(st.deferred) > 0 || st.full {
+		p := &Proposal{storage: st}
+		p.AddDeferred(now)
+		p.counted = p.counted || len(p.Writes) == 0
+		if _, err := p.Propose(now); err != nil {
+			return
+		}
+		st.shard.Stats.Flushes.Add(1)
+	}
+}
+
+// WhenDurable calls done once everything proposed so far is committed, or cannot be.
+func (st *Storage) WhenDurable(done func(error)) {
+	switch n := len(st.inFlight); {
+	case st.full:
+		done(ErrNoRoom)
+	case n == 0:
+		done(nil)
+	default:
+		p, earlier := st.inFlight[n-1], st.inFlight[n-1].done
+		p.done = func(err error) {
+			if earlier != nil {
+				earlier(err)
+			}
+			done(err)
+		}
+	}
+}

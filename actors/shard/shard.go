@@ -1,0 +1,243 @@
+package shard
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"muster/actors/core"
+	"muster/actors/link"
+)
+
+// Shard is the actor of one shard, and the interface through which features use it.
+//
+// Its state, its activations and its features belong to its turn: they are used only while it handles a message, so
+// they need no locks. Only Post may be called from other goroutines. The shard is open exactly while out is not nil.
+// A closed shard has no activations, proposals or transfers in memory. Everything that leaves an open shard for an edge
+// node passes through out, so that cutting it ends the term's output in one step.
+type Shard struct {
+	ID      uint32
+	Config  *Config
+	Stats   *Stats
+	Storage Storage
+	On      Hooks
+
+	node     *Node
+	mailbox  mailbox
+	wake     chan struct{} // signals that the mailbox has work
+	quit     chan struct{}
+	ctx      actor.Context
+	props    *actor.Props
+	spawning *Activation // the producers of props return its parts
+
+	out        *outlet
+	term       uint64 // of out, or the last term
+	generation uint64
+	opened     time.Time     // the start of the term
+	outage     time.Duration // from the last write of earlier terms until opened
+	skew       time.Duration // how far the shard's time was ahead of the clock at skewedAt
+	skewedAt   time.Time
+	trace      *link.Trace // of the current work; the outlet adds it to everything that leaves
+
+	kinds      []*kind
+	durables   []*DurableKind
+	edges      edgeTable
+	timers     timers
+	faults     supervisor
+	transfers  transfers
+	backlog    backlog
+	events     eventLog
+	handover   handover
+	confirming int       // linearizable reads that wait for the store
+	tidied     time.Time // when old rows were last deleted
+	sweptHour  uint64    // dedupe rows of earlier hours are deleted
+}
+
+type (
+	// second is sent to all shards once a second, with the cluster's storm guard counts.
+	second struct{ sessions, lost uint64 }
+	// flush is sent to all shards at the same time, so that their deferred writes share one sync.
+	flush struct{}
+	// request runs a function in the turn of an open shard. If the shard is closed, it calls failed instead.
+	request struct {
+		do     func(s *Shard, now time.Time)
+		failed func(error)
+	}
+)
+
+func newShard(n *Node, id uint32) *Shard {
+	s := &Shard{ID: id, Config: &n.cfg, Stats: &n.stats, node: n, wake: make(chan struct{}, 1),
+		quit: make(chan struct{})}
+	s.edges = edgeTable{shard: s, known: map[core.Edge]bool{}, lostAt: map[core.Edge]time.Time{}}
+	s.timers.shard, s.faults.shard, s.events.shard = s, s, s
+	s.mailbox.begin = func() { s.wake <- struct{}{} }
+	s.props = actor.PropsFromProducer(
+		func() actor.Actor { return s.spawning },
+		actor.WithMailbox(func() actor.Mailbox { return &s.spawning.mailbox }))
+	return s
+}
+
+// Term returns the shard's current or last term.
+func (s *Shard) Term() uint64 { return s.term }
+
+// Generation returns how often the shard is known to have lost history.
+func (s *Shard) Generation() uint64 { return s.generation }
+
+// Opened returns when the term began, and how long before that the shard was last written to.
+func (s *Shard) Opened() (at time.Time, outage time.Duration) { return s.opened, s.outage }
+
+// Now returns the shard's time. It follows the node's clock but does not go back behind committed writes, unless a
+// wrong clock made those. A lead over the clock shrinks by 1 % of the elapsed time.
+func (s *Shard) Now() time.Time {
+	now := s.node.clock.Now()
+	if s.skew > 0 {
+		if left := s.skew - time.Since(s.skewedAt)/slew; left > 0 {
+			return now.Add(left)
+		}
+		s.skew = 0
+	}
+	return now
+}
+
+const maxID = 128 // bytes of an app, user or room ID
+
+// Holds reports whether a key is valid and belongs to this shard. placement is link.KindUser or link.KindRoom.
+func (s *Shard) Holds(k core.Key, placement string) bool {
+	fits := len(k.User) <= maxID || placement == link.KindRoom && link.IsChannel(k.User)
+	return k.App != "" && k.User != "" && len(k.App) <= maxID && fits && link.ShardOf(k.App, placement, k.User) == s.ID
+}
+
+// Send sends a message to an edge node. Without a link it is dropped, and the next announcement makes up for it.
+func (s *Shard) Send(to core.Edge, d *link.Down) { s.out.send(to, d, s.trace) }
+
+// Route sends a message to another shard, wherever that is open. The message may get lost.
+func (s *Shard) Route(m *link.Up) { s.node.route(m) }
+
+// Post runs a function in a later turn, if the shard is open then. It may be called from any goroutine.
+func (s *Shard) Post(do func(now time.Time)) {
+	s.node.Do(s.ID, func(_ *Shard, now time.Time) { do(now) }, func(error) {})
+}
+
+// Must panics, which restarts the shard, on a storage error that cannot be attributed to one actor.
+func (s *Shard) Must(err error) {
+	if err != nil {
+		panic(fmt.Errorf("shard %d: %w", s.ID, err))
+	}
+}
+
+// ReportLoad sets the shard's part of the storm guard's counts and returns the latest counts of the cluster.
+func (s *Shard) ReportLoad(sessions, lost uint64) (allSessions, allLost uint64) {
+	counts := &s.node.stormCounts[s.ID]
+	counts.sessions.Store(sessions)
+	counts.lost.Store(lost)
+	return counts.cluster.sessions, counts.cluster.lost
+}
+
+// loop is the shard's goroutine. It lives as long as the shard, because a new stack would have to grow for each
+// message.
+func (s *Shard) loop() {
+	for {
+		select {
+		case <-s.wake:
+			s.mailbox.run()
+		case <-s.quit:
+			return
+		}
+	}
+}
+
+func (s *Shard) receive(ctx actor.Context) {
+	switch msg := ctx.Message().(type) {
+	case *actor.Started:
+		s.ctx = ctx
+	case *actor.Stopping: // the outlet is already cut
+		s.timers.stop()
+		s.stopActivations()
+	case *actor.Stopped:
+		s.stopFeatures()
+	case *actor.Terminated:
+	default:
+		defer s.containPanic()
+		if s.handle(msg, s.Now()); s.out != nil {
+			for _, f := range s.On.EndTurn {
+				f()
+			}
+			s.timers.arm()
+		}
+	}
+}
+
+func (s *Shard) handle(msg any, now time.Time) {
+	switch m := msg.(type) {
+	case *termStart:
+		s.beginTerm(m)
+		return
+	case *termEnd:
+		s.endTerm(m.out)
+		return
+	}
+	if s.out == nil {
+		s.handleClosed(msg, now)
+		return
+	}
+	switch m := msg.(type) {
+	case *link.Up:
+		if m.GetAsk().GetLinearizable() || m.GetQuery().GetLinearizable() {
+			s.confirmLeader(m)
+		} else {
+			s.dispatch(m, now)
+		}
+	case commit:
+		if m.term == s.term {
+			s.Storage.applyCommit(m, now)
+		}
+	case Tick:
+		s.timers.fire(now)
+	case second:
+		s.node.stormCounts[s.ID].cluster = m
+		s.everySecond(now)
+	case flush:
+		s.sweep(now)
+		s.Storage.Flush(now)
+	case *request:
+		m.do(s, now)
+	case *confirmation:
+		s.resumeRead(m, now)
+	case edgeEvent:
+		s.edges.apply(m, now)
+	case clockWentBack:
+		s.rewind(now)
+	case Step:
+		s.publish(m, now)
+	}
+}
+
+func (s *Shard) handleClosed(msg any, now time.Time) {
+	switch m := msg.(type) {
+	case *link.Up:
+		if m.GetHandover() != nil {
+			s.receiveHandover(m, now)
+		} else {
+			s.rejectMoving(m)
+		}
+	case *request:
+		m.failed(ErrNotLeader)
+	case *confirmation:
+		s.rejectMoving(m.read)
+	case edgeEvent:
+		if m.change == EdgeDead {
+			s.edges.forget(m.edge)
+		}
+	}
+}
+
+func (s *Shard) everySecond(now time.Time) {
+	s.transfers.releaseLateReplies(now)
+	for _, k := range s.durables {
+		k.rejectLateWaiters(now)
+	}
+	s.edges.expire(now)
+	s.faults.endParking(now)
+	runAll(s.On.Second, now)
+}

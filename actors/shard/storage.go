@@ -1,0 +1,190 @@
+package shard
+
+import (
+	"errors"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/row"
+)
+
+// Store keeps the rows of all shards. It calls Node.Opened, Node.Closed and Node.Committed, in order for each shard,
+// and never from within its own methods.
+//
+// All methods are safe for concurrent use. They wait neither for other nodes nor for a sync.
+type Store interface {
+	// Propose requests that writes be made durable atomically, in a term in which the shard is open. seq starts at 1
+	// in each term and rises by one with each accepted proposal. at is the shard's time in Unix ms and never falls.
+	// An error is or wraps ErrNotLeader, ErrBusy or ErrNoRoom. Nothing was proposed then, and seq is free again.
+	Propose(shard uint32, term, seq uint64, at int64, writes []row.Write) error
+	// Get reads one committed row.
+	Get(shard uint32, key []byte) (value []byte, ok bool, err error)
+	// Scan visits the committed rows in [from, to) in key order, until visit returns false. The arguments of visit are
+	// valid only until it returns.
+	Scan(shard uint32, from, to []byte, visit func(key, value []byte) bool) error
+	// Confirm calls done once, from any goroutine. A nil error means that, at some time after the call, no later term
+	// of the shard had committed anything, and that Get and Scan see everything committed before the call. done must
+	// not block.
+	Confirm(shard uint32, done func(error))
+}
+
+// The reasons for which a Store rejects a proposal.
+var (
+	ErrNotLeader = errors.New("actors: this node does not lead the shard in this term")
+	ErrBusy      = errors.New("actors: too many writes are in flight")
+	ErrNoRoom    = errors.New("actors: not enough disk space")
+)
+
+// Storage is an open shard's access to its Store: reads, proposals, commit queues and admission.
+//
+// Proposals are numbered consecutively, and are submitted and committed in that order. inFlight holds exactly those
+// that are not committed, and the store has accepted the first submitted of them. The rest are submitted again until it
+// does. A proposal that the store rejects for lack of space is withdrawn before Propose returns, and leaves no trace.
+// This state lasts for the term, and so survives a restart after a panic.
+type Storage struct {
+	shard       *Shard
+	counters    row.Counters // including what is not committed
+	seq         uint64       // of the last proposal
+	durable     uint64       // proposals up to this one are committed
+	index       uint64       // of the last commit in the log
+	inFlight    []*Proposal
+	submitted   int
+	bytes       int64 // of the commands in flight
+	full        bool  // the store has no space
+	uncommitted map[string]uncommittedRow
+	deferred    []row.Write
+	queues      map[core.Actor]Queue
+	reads       []heldRead // in the order of their proposals
+}
+
+// uncommittedRow is the latest proposed value of a row. It is kept for the keys that row.ReadUncommitted selects.
+type uncommittedRow struct {
+	seq   uint64
+	value []byte // nil if the row is being deleted
+}
+
+// Status is a snapshot of a Storage.
+type Status struct {
+	Seq, Durable, LogIndex                       uint64
+	InFlight, Submitted, Queues, UncommittedRows int
+	NodeBytes                                    int64 // of commands in flight, over all shards
+	Full                                         bool
+}
+
+// Status returns the state of the shard's writes.
+func (st *Storage) Status() Status {
+	return Status{st.seq, st.durable, st.index, len(st.inFlight), st.submitted, len(st.queues), len(st.uncommitted),
+		st.shard.node.bytesInFlight.all.Load(), st.full}
+}
+
+func (st *Storage) reset(s *Shard) {
+	*st = Storage{shard: s, uncommitted: map[string]uncommittedRow{}, queues: map[core.Actor]Queue{}}
+	st.addBytes(0)
+}
+
+func (st *Storage) open(s *Shard) {
+	st.reset(s)
+	v, ok, err := st.GetCommitted(row.CountersKey())
+	if s.Must(err); ok {
+		st.counters, err = row.DecodeCounters(v)
+		s.Must(err)
+	}
+}
+
+// Get reads a row. For the keys that row.ReadUncommitted selects, it includes proposed changes.
+func (st *Storage) Get(key []byte) (value []byte, ok bool, err error) {
+	if r, ok := st.uncommitted[string(key)]; ok {
+		return r.value, r.value != nil, nil
+	}
+	return st.GetCommitted(key)
+}
+
+// Changing reports whether Get sees an uncommitted change of a row.
+func (st *Storage) Changing(key []byte) bool { return st.uncommitted[string(key)].seq != 0 }
+
+// GetCommitted reads a committed row.
+func (st *Storage) GetCommitted(key []byte) (value []byte, ok bool, err error) {
+	return st.shard.Config.Store.Get(st.shard.ID, key)
+}
+
+// Scan visits committed rows, like Store.Scan.
+func (st *Storage) Scan(span row.Range, visit func(key, value []byte) bool) error {
+	return st.shard.Config.Store.Scan(st.shard.ID, span.From, span.To, visit)
+}
+
+// MustScan is like Scan, and panics on an error.
+func (st *Storage) MustScan(span row.Range, visit func(key, value []byte) bool) {
+	st.shard.Must(st.Scan(span, visit))
+}
+
+// ScanIndex returns the keys in an index whose rows have no value.
+func (st *Storage) ScanIndex(span row.Range, parse func(key []byte) (core.Key, error)) (all []core.Key) {
+	st.MustScan(span, func(key, _ []byte) bool {
+		k, err := parse(key)
+		st.shard.Must(err)
+		all = append(all, k)
+		return true
+	})
+	return all
+}
+
+// Rows returns the rows of a durable actor, including proposed changes.
+func (st *Storage) Rows(of core.Actor) core.Rows { return actorRows{st, of} }
+
+type actorRows struct {
+	st *Storage
+	of core.Actor
+}
+
+// Get implements core.Rows.
+func (r actorRows) Get(at core.Row, into proto.Message) bool {
+	v, ok, err := r.st.Get(row.OwnKey(r.of, at))
+	if err == nil && ok {
+		err = row.DecodeOwn(v, into)
+	}
+	r.st.shard.Must(err)
+	return ok
+}
+
+// Each implements core.Rows. It merges the committed rows with the proposed ones.
+func (r actorRows) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) bool) {
+	span := row.OwnRange(r.of, from, to)
+	proposed, more := r.proposedKeys(span), true
+	var value []byte
+	read := func(into proto.Message) { r.st.shard.Must(row.DecodeOwn(value, into)) }
+	yield := func(key, v []byte) {
+		if value = v; more && v != nil {
+			more = visit(row.ParseOwn(r.of, key), read)
+		}
+	}
+	yieldProposed := func(through []byte) (replaced bool) {
+		for ; len(proposed) > 0 && proposed[0] <= string(through); proposed = proposed[1:] {
+			yield([]byte(proposed[0]), r.st.uncommitted[proposed[0]].value)
+			replaced = proposed[0] == string(through)
+		}
+		return replaced
+	}
+	r.st.MustScan(span, func(key, v []byte) bool {
+		if !yieldProposed(key) {
+			yield(key, v)
+		}
+		return more
+	})
+	yieldProposed(span.To)
+}
+
+// proposedKeys returns the keys in a range that have an uncommitted change, sorted.
+func (r actorRows) proposedKeys(span row.Range) (keys []string) {
+	if r.st.queues[r.of] == nil {
+		return nil
+	}
+	for key := range r.st.uncommitted {
+		if string(span.From) <= key && key < string(span.To) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	return keys
+}

@@ -1,0 +1,117 @@
+package shard
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/row"
+)
+
+// sweep is the shard's housekeeping, every two seconds. Its writes go with the flush that follows.
+func (s *Shard) sweep(now time.Time) {
+	s.expire(now)
+	runAll(s.On.Flush, now)
+	s.transfers.retry(now, true)
+	s.events.answerLongPolls(now, false)
+	if now.Sub(s.tidied) < time.Minute {
+		return
+	}
+	s.tidied = now
+	s.transfers.raiseFloors()
+	runAll(s.On.Minute, now)
+	s.events.deleteBefore(row.EventsFrom(0), s.Config.EventsKept, now)
+	s.events.deleteBefore(row.DeadLettersFrom(0), deadLettersKept, now)
+	if hour := row.HourOf(now.Add(-row.Window)); hour != s.sweptHour {
+		s.sweptHour = hour
+		s.Storage.Defer(row.IDsBefore(hour).Delete())
+	}
+}
+
+// The limits of one sweep. maxExpiredBytes lets some twenty durable actors trim their logs, or all finished ones delete
+// their rows, which must go faster than a shard can create them.
+const (
+	maxExpired        = 1000
+	maxExpiredDurable = MaxInFlight / 4
+	maxExpiredBytes   = 128 << 10 // written by durable actors
+)
+
+// expire wakes the actors whose rows in the expiry index are due. It deletes these rows only after the actors' writes.
+func (s *Shard) expire(now time.Time) {
+	st := &s.Storage
+	if !st.KeepsUp() {
+		return
+	}
+	var expired []core.Actor
+	var keys [][]byte
+	span, durable := row.ExpiredBy(now.UnixMilli()), 0
+	st.MustScan(span, func(key, _ []byte) bool {
+		_, a, err := row.ParseExpiry(key)
+		s.Must(err)
+		expired, keys = append(expired, a), append(keys, bytes.Clone(key))
+		if s.kindNamed(a.Kind).durable {
+			durable++
+		}
+		return len(expired) < maxExpired && durable < maxExpiredDurable
+	})
+	done, written := 0, int64(0)
+	for ; done < len(expired) && st.KeepsUp() && written <= maxExpiredBytes; done++ {
+		k, before := s.kindNamed(expired[done].Kind), st.bytes
+		if k.Expire(expired[done].Key, now); k.durable {
+			written += st.bytes - before
+		}
+	}
+	if done > 0 && !st.full { // on a full disk, the actors' writes may have been rejected
+		st.Defer(row.Write{Key: span.From, End: append(keys[done-1], 0)})
+	}
+}
+
+const (
+	backlogEvery = 10 * time.Millisecond
+	maxBacklog   = 64
+)
+
+// backlog holds the deletions of durable actors that take many steps; see kernel.Output.Unfinished. The sweep, or the
+// retries of their transfer, would finish them too, but those are seconds apart and a large deletion would take hours.
+// The backlog steps them in turn while the node has little else to write. It is safe to lose.
+type backlog struct {
+	shard     *Shard
+	deletions []deletion
+	due       time.Time // of the next step; zero if there is none
+}
+
+type deletion struct {
+	actor    core.Actor
+	transfer *link.Up // the cause; nil for a timer
+}
+
+func (b *backlog) add(d deletion, now time.Time) {
+	same := func(other deletion) bool {
+		return other.actor == d.actor && other.transfer.GetTransfer().GetFrom() == d.transfer.GetTransfer().GetFrom()
+	}
+	if len(b.deletions) < maxBacklog && !slices.ContainsFunc(b.deletions, same) {
+		b.deletions = append(b.deletions, d)
+	}
+	if b.due.IsZero() {
+		b.due = now.Add(backlogEvery)
+	}
+}
+
+// step continues the next deletion, which adds itself again unless it finishes.
+func (b *backlog) step(now time.Time) {
+	s := b.shard
+	b.due = time.Time{}
+	if s.Storage.KeepsUp() && s.node.bytesInFlight.all.Load() < MaxBytesInFlight/16 {
+		d := b.deletions[0]
+		if b.deletions = slices.Delete(b.deletions, 0, 1); d.transfer != nil {
+			s.transfers.receive(d.transfer, now) // like a retry, it is ignored if the transfer is done
+		} else {
+			s.kindNamed(d.actor.Kind).Expire(d.actor.Key, now)
+		}
+	}
+	if len(b.deletions) > 0 {
+		b.due = now.Add(backlogEvery)
+	}
+}

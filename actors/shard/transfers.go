@@ -1,0 +1,286 @@
+package shard
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/actors/row"
+)
+
+// transfers delivers changes to actors of other shards exactly once.
+//
+// A transfer is a row of its source shard until the target has answered, and is sent only after that row is committed.
+// Each line has one transfer in flight, which keeps its order. The target stores which transfers it has applied, and
+// forgets them only below a floor under which the source has all outcomes. Duplicates and delays are therefore
+// harmless.
+type transfers struct {
+	shard *Shard
+	open  map[uint64]*Transfer // those without an outcome
+	order []uint64             // the keys of open, ascending; finished ones are removed when they reach the front
+	lines map[line][]*Transfer // committed transfers; the first of each line has been sent
+	held  []*HeldReply
+	due   time.Time // when urgent transfers are checked next; zero if there are none
+
+	floors map[uint32]row.Floor // by source, as stored
+	heard  map[uint32]row.Floor // higher floors that are not stored yet
+}
+
+// line identifies a sequence of transfers that keep their order.
+type line struct {
+	from, to core.Actor
+	lane     uint64 // replaces to for KindSpec.FanOut
+}
+
+// lanes limits the transfers in flight from one actor to one shard, so that a large fan-out delays no others.
+const lanes = 32
+
+// Transfer is an outgoing transfer whose outcome is not known yet.
+type Transfer struct {
+	From, To core.Actor
+	Content  *row.Transfer
+	Held     *HeldReply // the reply that waits for the outcome; may be nil
+
+	seq    uint64
+	target uint32 // shard
+	urgent bool
+	fanOut bool
+	next   time.Time // when it is sent again
+	wait   time.Duration
+}
+
+const (
+	firstRetry  = 2 * time.Second // by the sweep
+	lastRetry   = time.Minute
+	urgentRetry = 150 * time.Millisecond // the first retry of an urgent transfer, by the timer
+)
+
+// Digest returns the hash that is stored to compare requests, and that spreads transfers over lanes.
+func Digest(s string) uint64 { return xxhash.Sum64String(s) }
+
+func (t *Transfer) line() line {
+	if t.fanOut {
+		return line{from: t.From, lane: uint64(t.target)*lanes + Digest(t.To.User)%lanes}
+	}
+	return line{from: t.From, to: t.To}
+}
+
+// QueuedTransfers returns how many committed transfers between two actors have no outcome yet.
+func (s *Shard) QueuedTransfers(from, to core.Actor) int {
+	return len(s.transfers.lines[line{from: from, to: to}])
+}
+
+// load reads the open transfers and the floors when a term begins.
+func (ts *transfers) load(s *Shard) {
+	*ts = transfers{shard: s, open: map[uint64]*Transfer{}, lines: map[line][]*Transfer{},
+		floors: map[uint32]row.Floor{}, heard: map[uint32]row.Floor{}}
+	s.Storage.MustScan(row.Transfers(), func(key, v []byte) bool {
+		seq, err := row.ParseSeq(key)
+		stored, bad := row.DecodeTransfer(v)
+		s.Must(cmp.Or(err, bad))
+		ts.add(ts.newTransfer(seq, stored))
+		return true
+	})
+	s.Storage.MustScan(row.Floors(), func(key, v []byte) bool {
+		source, err := row.ParseFloor(key)
+		floor, bad := row.DecodeFloor(v)
+		s.Must(cmp.Or(err, bad))
+		ts.floors[source] = floor
+		return true
+	})
+}
+
+// abandon answers the held replies when the term ends. The next leader continues the transfers.
+func (ts *transfers) abandon(s *Shard) {
+	for _, h := range ts.held {
+		if h.Command != nil {
+			s.out.sendEvenIfCut(Sender(h.Command), unknownOutcome(h.Reply))
+		}
+	}
+	s.Stats.Transfers.Add(-int64(len(ts.open)))
+	*ts = transfers{}
+}
+
+func (ts *transfers) newTransfer(seq uint64, m *row.Transfer) *Transfer {
+	from, to := ts.shard.kindNamed(m.FromKind), ts.shard.kindNamed(m.ToKind)
+	return &Transfer{
+		From: core.Actor{Kind: m.FromKind, Key: core.Key{App: m.App, User: m.From}},
+		To:   core.Actor{Kind: m.ToKind, Key: core.Key{App: m.App, User: m.To}}, Content: m,
+		seq: seq, target: link.ShardOf(m.App, to.Placement, m.To), urgent: from.Urgent || to.Urgent,
+		fanOut: from.FanOut,
+	}
+}
+
+// add records a transfer that has been proposed.
+func (ts *transfers) add(t *Transfer) {
+	ts.open[t.seq], ts.order = t, append(ts.order, t.seq)
+	ts.shard.Stats.Transfers.Add(1)
+}
+
+// enqueue puts a committed transfer on its line, and sends it if it is the first.
+func (ts *transfers) enqueue(t *Transfer, now time.Time) {
+	l := t.line()
+	queued := append(ts.lines[l], t)
+	if ts.lines[l] = queued; len(queued) == 1 {
+		ts.send(t, now)
+	}
+}
+
+// lowestOpen returns the lowest sequence number without an outcome.
+func (ts *transfers) lowestOpen() uint64 {
+	for len(ts.order) > 0 && ts.open[ts.order[0]] == nil {
+		ts.order = ts.order[1:]
+	}
+	if len(ts.order) == 0 {
+		return ts.shard.Storage.counters.Transfers + 1
+	}
+	return ts.order[0]
+}
+
+func (ts *transfers) send(t *Transfer, now time.Time) {
+	s, least := ts.shard, firstRetry
+	if t.urgent {
+		least = urgentRetry
+	}
+	t.wait = min(max(2*t.wait, least), lastRetry)
+	t.next = now.Add(t.wait)
+	floor := ts.lowestOpen()
+	m := &link.Transfer{
+		Source: s.ID, Generation: s.generation, Seq: t.seq, App: t.To.App, User: t.To.User, Kind: t.To.Kind,
+		From: t.From.User, FromKind: t.From.Kind, At: t.Content.At, Floor: floor,
+		OriginGeneration: ts.earlierGeneration(t), FloorGeneration: ts.earlierGeneration(ts.open[floor]),
+	}
+	if message, ok := t.Content.What.(*row.Transfer_Told); ok {
+		m.What = &link.Transfer_Told{Told: message.Told}
+	} else {
+		s.kindNamed(t.To.Kind).EncodeTransfer(t.Content, m)
+	}
+	if !s.node.route(&link.Up{Shard: t.target, Body: &link.Up_Transfer{Transfer: m}}) { // the target has no leader
+		t.wait, t.next = 0, now
+	}
+	ts.scheduleRetry(t, now)
+}
+
+// earlierGeneration returns the generation in which t was created, or 0 if that is the current one or unknown.
+func (ts *transfers) earlierGeneration(t *Transfer) uint64 {
+	if t == nil || t.Content.Generation == ts.shard.generation {
+		return 0
+	}
+	return t.Content.Generation
+}
+
+// scheduleRetry sets the timer for an urgent transfer. A retry visits all lines, so the timer is never moved up.
+func (ts *transfers) scheduleRetry(t *Transfer, now time.Time) {
+	if t.urgent && ts.due.IsZero() {
+		ts.due = now.Add(urgentRetry)
+	}
+}
+
+// retry sends the unanswered transfers that are due again: all of them, or only the urgent ones.
+func (ts *transfers) retry(now time.Time, all bool) {
+	ts.due = time.Time{}
+	for _, queued := range ts.lines {
+		if t := queued[0]; (all || t.urgent) && !now.Before(t.next) {
+			ts.send(t, now)
+		} else {
+			ts.scheduleRetry(t, now)
+		}
+	}
+}
+
+// applyOutcome finishes a transfer. Every outcome is final except MOVING, from a node that does not lead the target.
+func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
+	s, t := ts.shard, ts.open[m.GetSeq()]
+	if m.GetSource() != s.ID || m.GetGeneration() != s.generation || t == nil {
+		return
+	}
+	l, sender := t.line(), s.kindNamed(t.From.Kind)
+	queued := ts.lines[l]
+	if len(queued) == 0 || queued[0] != t {
+		return // it has not been sent
+	}
+	rejected := m.Code == link.Code_LIMIT && (sender.IgnoreLimit == nil || !sender.IgnoreLimit(t))
+	if m.Code == link.Code_MOVING || rejected && (!s.Storage.admitsReserve() || s.Parked(t.From, now)) {
+		t.wait, t.next = 0, now // a retry yields the rejection again when the sender can take it
+		return
+	}
+	if m.Code != link.Code_OK && m.Code != link.Code_LIMIT {
+		s.Config.Logger.Warn("transfer refused", "shard", s.ID, "to", t.target, "code", m.Code)
+	}
+	delete(ts.open, t.seq)
+	s.Storage.Defer(row.Delete(row.TransferKey(t.seq)))
+	s.Stats.Transfers.Add(-1)
+	if rejected {
+		sender.Rejected(t, now)
+	}
+	if h := t.Held; h != nil {
+		if h.left--; h.left == 0 {
+			h.send(s, h.Reply)
+		}
+	}
+	if queued = queued[1:]; len(queued) == 0 {
+		delete(ts.lines, l)
+		return
+	}
+	ts.lines[l] = queued
+	ts.send(queued[0], now)
+}
+
+func (st *Storage) admitsReserve() bool {
+	code, _ := st.Admit(NeedsReserve)
+	return code == link.Code_OK
+}
+
+// HeldReply is a reply that waits for the outcomes of its command's transfers, because a recipient may be at a limit.
+type HeldReply struct {
+	Command *link.Up   // nil once it is answered; KindSpec.Rejected sets it to nil if it answers the command itself
+	Reply   *link.Down // KindSpec.Rejected may change it
+
+	left      int    // transfers without an outcome
+	seq       uint64 // their proposal; nothing has happened until it is committed
+	since     time.Time
+	uncertain bool
+}
+
+// MaxHold is how long a reply waits for other shards. It is checked once a second, and edge nodes wait for two.
+const MaxHold = 500 * time.Millisecond
+
+// HoldReply takes the reply from a step and sends it when the transfers of the step's proposal have their outcomes, or
+// after MaxHold. If uncertain is set, the caller then gets UNKNOWN_OUTCOME: use it if the caller would not otherwise
+// learn of a later rejection. HoldReply does nothing if there is no reply or no transfer.
+func (p *Proposal) HoldReply(r *Result, command *link.Up, uncertain bool, now time.Time) {
+	if p == nil || r.Reply == nil || len(p.transfers) == 0 {
+		return
+	}
+	h := &HeldReply{command, r.Reply, len(p.transfers), p.seq, now, uncertain}
+	for _, t := range p.transfers {
+		t.Held = h
+	}
+	ts := &p.storage.shard.transfers
+	ts.held, r.Reply = append(ts.held, h), nil
+}
+
+func (h *HeldReply) send(s *Shard, reply *link.Down) {
+	if h.Command != nil {
+		s.Send(Sender(h.Command), reply)
+		h.Command = nil
+	}
+}
+
+// releaseLateReplies sends the replies that have waited for MaxHold, provided that their proposals are committed.
+func (ts *transfers) releaseLateReplies(now time.Time) {
+	ts.held = slices.DeleteFunc(ts.held, func(h *HeldReply) bool {
+		switch {
+		case now.Sub(h.since) < MaxHold || h.seq > ts.shard.Storage.durable:
+		case h.uncertain:
+			h.send(ts.shard, unknownOutcome(h.Reply))
+		default:
+			h.send(ts.shard, h.Reply)
+		}
+		return h.Command == nil
+	})
+}
