@@ -96,7 +96,8 @@ func (s *Step) replaceContent(e *schema.Entry, content *wire.RoomMessage) {
 }
 
 // messageCleanups delete what features have attached to a message, such as its reactions. Append to it in init. A
-// cleanup is called for any entry that expires, possibly for many in one step. It must not append an entry.
+// cleanup is called for any entry that expires, possibly for many in one step. To notify members, use Step.notice:
+// a cleanup must not append an entry itself.
 var messageCleanups []func(*Step, *schema.Entry)
 
 // removeMessage is the gate for removing a message: its author or a moderator has deleted it, its author is erased, or

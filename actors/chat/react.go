@@ -107,9 +107,8 @@ func (s *Step) announceReactions(changed *schema.Entry) {
 	if n := len(h.Reacted); n == 0 || n < messagesPerBatch && s.Now < s.room.reactionsDue() {
 		return
 	}
-	stored, previousAt := &wire.RoomMessage{}, h.At
-	s.appendEntry(stored, &schema.Member{})
-	stored.From, h.At = "", previousAt // reactions do not move the room up in conversation lists
+	stored := &wire.RoomMessage{}
+	s.appendAnonymous(stored)
 	published := schema.Placeholder(stored)
 	for _, offset := range h.Reacted {
 		e := changed

@@ -93,14 +93,11 @@ func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 }
 
 // appendMessage appends the caller's message, edit or deletion, records its client ID and returns the reply. A hidden
-// entry is visible only to the caller, and does not move the room up in conversation lists.
+// entry is visible only to the caller.
 func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, hidden bool) kernel.Reply {
-	previousAt := s.head.At
-	if e := s.appendAsCaller(m, me); hidden {
-		e.OnlyFor, s.head.At = s.In.User, previousAt
-		s.publishInstead(schema.Placeholder(m))
-		s.hidden = &wire.Push{Messages: []*wire.RoomMessage{m}}
-	} else if m.ReplyTo != 0 {
+	if hidden {
+		s.appendHidden(m, me)
+	} else if e := s.appendAsCaller(m, me); m.ReplyTo != 0 {
 		s.linkReply(me, e)
 	}
 	if id := &s.In.ClientID; !id.IsZero() {

@@ -57,6 +57,7 @@ type Step struct {
 	fetchRequired bool              // not all subscribers may see the new entries
 	hidden        *wire.Push        // a new entry that only its author receives
 	author        string            // the user who receives hidden
+	pendingNotice *wire.RoomMessage // see notice
 	firstPublish  [1]kernel.Publish // saves an allocation in most steps
 }
 
@@ -78,6 +79,9 @@ func (s *Step) Run() {
 		s.Out.Reply = s.handleMessage()
 	default:
 		s.Out.Reply = s.handleCommand()
+	}
+	if s.pendingNotice != nil {
+		s.appendAnonymous(s.pendingNotice)
 	}
 }
 
@@ -135,7 +139,8 @@ func (s *Step) ReadRow(at core.Row, into proto.Message) bool {
 	return s.Rows.Get(at, into)
 }
 
-// publish sends a push after the step's entries: to the given users, or to all subscribers if there are none.
+// publish sends a push after the step's entries: to the given users, or to all subscribers if there are none. Edge
+// nodes pass only entries, casts and chunks to all subscribers, and drop other pushes.
 func (s *Step) publish(p *wire.Push, users ...string) {
 	s.Out.Publishes = append(s.Out.Publishes, kernel.Publish{Users: users, Push: p})
 }
@@ -146,6 +151,31 @@ func (s *Step) appendAsCaller(m *wire.RoomMessage, me *schema.Member) *schema.En
 		s.RememberUser(s.In.User, me)
 	}
 	return s.appendEntry(m, me)
+}
+
+// appendHidden appends an entry that only the caller can read, for a caller whom their peer has blocked. Others receive
+// a placeholder, and the room does not move up in conversation lists. A step can append only one such entry.
+func (s *Step) appendHidden(m *wire.RoomMessage, me *schema.Member) {
+	previousAt := s.head.At
+	s.appendAsCaller(m, me).OnlyFor = s.In.User
+	s.head.At, s.hidden = previousAt, &wire.Push{Messages: []*wire.RoomMessage{m}}
+	s.publishInstead(schema.Placeholder(m))
+}
+
+// appendAnonymous appends an entry that has no author and does not move the room up in conversation lists.
+func (s *Step) appendAnonymous(m *wire.RoomMessage) {
+	previousAt := s.head.At
+	s.appendEntry(m, &schema.Member{})
+	m.From, s.head.At = "", previousAt
+}
+
+// notice returns an anonymous entry that is appended after the input has been handled. Code that cannot append an
+// entry, such as a message cleanup, sets a field of it. All callers in one step share the entry.
+func (s *Step) notice() *wire.RoomMessage {
+	if s.pendingNotice == nil {
+		s.pendingNotice = &wire.RoomMessage{}
+	}
+	return s.pendingNotice
 }
 
 // skipEvery is the number of an author's entries between the targets of Entry.Skip.

@@ -299,8 +299,7 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	}
 	r.Head = m.Offset
 	message := m.Body != "" && m.Edits == 0
-	// else it is kept from this user
-	if message || m.Edits != 0 || len(m.Members) > 0 || m.RoomChange != nil || m.Asks {
+	if message || len(m.Reacted) == 0 && !isPlaceholder(m) {
 		r.At = instant(m.At)
 	}
 	if message {

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/clients/wire"
 )
 
@@ -43,6 +45,15 @@ type RoomMessage struct {
 	Open      bool                  // the message is still being streamed
 
 	entry *wire.RoomMessage
+}
+
+// Entry returns the entry as the server sent it, including the fields that RoomMessage does not have. The caller must
+// not modify it.
+func (m RoomMessage) Entry() *wire.RoomMessage { return m.entry }
+
+// isPlaceholder reports whether an entry has no content, because this user may not see it.
+func isPlaceholder(m *wire.RoomMessage) bool {
+	return proto.Size(m) == proto.Size(&wire.RoomMessage{Room: m.Room, Offset: m.Offset, At: m.At, Count: m.Count})
 }
 
 func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
