@@ -6,14 +6,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	muster "muster/clients/go"
+	"muster/clients/go/backend"
+	"muster/clients/wire"
+	"muster/edge/auth"
 	"muster/node"
 )
 
-// Texts that grow, messages for later, reactions and ticks go on when a node dies under them.
+// Streamed messages, scheduled messages, reactions, receipts and pins survive the loss of a node.
 func TestChatOutlivesANode(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -34,6 +38,12 @@ func TestChatOutlivesANode(t *testing.T) {
 		must(ann.React(ctx, room, 2, "👍", true))
 		awaitConversation(ctx, t, ann, room, func(muster.Conversation) bool { return true })
 		post(muster.Draft{Room: room, Body: "draft", ReplyTo: 2, Due: time.Now().Add(time.Hour)})
+	}
+	pinned := map[string]uint64{}
+	for range 8 {
+		room := must(ann.CreateRoom(ctx, muster.NewRoom{Kind: "team"}))
+		pinned[room] = must(ann.Send(ctx, room, "hello")).Offset
+		must(ann.Commands().Pin(ctx, &wire.Pin{Room: room, Offset: pinned[room]}))
 	}
 	nodes[0].Kill()
 	for _, l := range must(ann.Scheduled(ctx)) {
@@ -57,6 +67,9 @@ func TestChatOutlivesANode(t *testing.T) {
 			t.Error(read, err)
 		}
 	}
+	for room, offset := range pinned {
+		wantPins(t, ann, room, offset)
+	}
 }
 
 func awaitConversation(ctx context.Context, t *testing.T, c *muster.Client, room string,
@@ -68,4 +81,51 @@ func awaitConversation(ctx context.Context, t *testing.T, c *muster.Client, room
 		}
 	}
 	t.Fatalf("%s is not as awaited: %+v", room, c.ConversationList().All())
+}
+
+func wantPins(t *testing.T, c *muster.Client, room string, want ...uint64) {
+	t.Helper()
+	var got []uint64
+	for _, m := range must(c.Commands().Pins(t.Context(), &wire.Pins{Room: room})).Messages {
+		got = append(got, m.Offset)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%s has the pins %v, want %v", room, got, want)
+	}
+}
+
+// Pins work over the socket and over HTTP, require their own capability, and survive a restart.
+func TestPins(t *testing.T) {
+	t.Parallel()
+	ctx, cfg := t.Context(), node.Config{Data: t.TempDir(), APIKey: []string{backendKey}, JWTKey: tokenSecret}
+	n := start(t, cfg)
+	ann, bob := connect(t, n, "ann", muster.Options{}), connect(t, n, "bob", muster.Options{})
+	api := must(backend.New(backend.Options{URLs: apiURLs(n), Key: backendKey}))
+	room := must(ann.CreateRoom(ctx, muster.NewRoom{Kind: "team", Members: []string{"bob"}}))
+	first, second := must(bob.Send(ctx, room, "first")), must(bob.Send(ctx, room, "second"))
+
+	token := must(cfg.Sign(auth.Claims{User: "ann", Caps: []string{"*"}}, time.Hour))
+	wildcard := must(muster.Dial(ctx, n.URL(), muster.Options{Token: token}))
+	defer wildcard.Close()
+	_, pinErr := wildcard.Commands().Pin(ctx, &wire.Pin{Room: room, Offset: first.Offset})
+	_, unpinErr := wildcard.Commands().Unpin(ctx, &wire.Unpin{Room: room, Offset: first.Offset})
+	for _, err := range []error{pinErr, unpinErr} {
+		if e, ok := errors.AsType[*muster.Error](err); !ok || e.Code != wire.CodePermissionDenied {
+			t.Errorf("an owner whose token has only *: %v", err)
+		}
+	}
+
+	must(ann.Commands().Pin(ctx, &wire.Pin{Room: room, Offset: second.Offset}))
+	must(0, api.PinMessage(ctx, room, int64(first.Offset), backend.PinMessageRequest{}))
+	wantPins(t, wildcard, room, first.Offset, second.Offset)
+	must(0, api.UnpinMessage(ctx, room, int64(second.Offset)))
+	if pins := must(api.As("bob").Pins(ctx, room, backend.PinsRequest{})).Messages; len(pins) != 1 {
+		t.Errorf("the pins over HTTP: %+v", pins)
+	}
+	if m := wholeLog(ctx, t, bob, room)[second.Offset]; !m.Entry().PinsChanged || m.From != "ann" {
+		t.Errorf("the entry after the messages: %+v", m)
+	}
+
+	n.Stop()
+	wantPins(t, connect(t, start(t, cfg), "bob", muster.Options{}), room, first.Offset)
 }

@@ -15,6 +15,7 @@ type Limits struct {
 	KeepBytes uint64        // the default for keep_bytes
 
 	ReactionKeys  int           // different reactions to one message
+	Pins          int           // pinned messages
 	OpenStreams   int           // streamed messages
 	StreamSilence time.Duration // without a chunk, after which a streamed message ends
 
@@ -37,6 +38,7 @@ var limits = Limits{
 	KeepBytes: 1 << 30,
 
 	ReactionKeys:  50,
+	Pins:          50,
 	OpenStreams:   32,
 	StreamSilence: time.Minute,
 

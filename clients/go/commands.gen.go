@@ -319,3 +319,23 @@ func (c Commands) QueueLeave(ctx context.Context, m *wire.QueueLeave) (*wire.Emp
 	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: m}})
 	return r.GetQueueLeave(), err
 }
+
+// Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing.
+func (c Commands) Pin(ctx context.Context, m *wire.Pin) (*wire.Empty, error) {
+	m = overlay(new(wire.Pin), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Pin{Pin: m}})
+	return r.GetPin(), err
+}
+
+// Unpin unpins a message. It requires the same role as `pin`. Unpinning a message that is not pinned changes nothing.
+func (c Commands) Unpin(ctx context.Context, m *wire.Unpin) (*wire.Empty, error) {
+	m = overlay(new(wire.Unpin), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Unpin{Unpin: m}})
+	return r.GetUnpin(), err
+}
+
+// Pins lists a room's pinned messages for a member. It leaves out messages that `history` hides from them.
+func (c Commands) Pins(ctx context.Context, m *wire.Pins) (*wire.PinsReply, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Pins{Pins: m}})
+	return r.GetPins(), err
+}

@@ -130,6 +130,12 @@ func (x *Command) Name() string {
 		return "queue.commit"
 	case *Command_QueueRelease:
 		return "queue.release"
+	case *Command_Pin:
+		return "pin"
+	case *Command_Unpin:
+		return "unpin"
+	case *Command_Pins:
+		return "pins"
 	}
 	return ""
 }
@@ -403,6 +409,12 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.QueueCommit.AppendJSON(putKey(b, start, `"queue.commit":`))
 	case *Command_QueueRelease:
 		b = v.QueueRelease.AppendJSON(putKey(b, start, `"queue.release":`))
+	case *Command_Pin:
+		b = v.Pin.AppendJSON(putKey(b, start, `"pin":`))
+	case *Command_Unpin:
+		b = v.Unpin.AppendJSON(putKey(b, start, `"unpin":`))
+	case *Command_Pins:
+		b = v.Pins.AppendJSON(putKey(b, start, `"pins":`))
 	}
 	return append(b, '}')
 }
@@ -723,6 +735,21 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_QueueRelease{v}
 				f.end("queue.release", v.decodeJSON(d))
 			}
+		case "pin":
+			if v := new(Pin); f.alone(x.Method == nil, "pin") {
+				x.Method = &Command_Pin{v}
+				f.end("pin", v.decodeJSON(d))
+			}
+		case "unpin":
+			if v := new(Unpin); f.alone(x.Method == nil, "unpin") {
+				x.Method = &Command_Unpin{v}
+				f.end("unpin", v.decodeJSON(d))
+			}
+		case "pins":
+			if v := new(Pins); f.alone(x.Method == nil, "pins") {
+				x.Method = &Command_Pins{v}
+				f.end("pins", v.decodeJSON(d))
+			}
 		default:
 			f.skip()
 		}
@@ -867,6 +894,12 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.QueueCommit.AppendJSON(putKey(b, start, `"queue.commit":`))
 	case *Reply_QueueRelease:
 		b = v.QueueRelease.AppendJSON(putKey(b, start, `"queue.release":`))
+	case *Reply_Pin:
+		b = v.Pin.AppendJSON(putKey(b, start, `"pin":`))
+	case *Reply_Unpin:
+		b = v.Unpin.AppendJSON(putKey(b, start, `"unpin":`))
+	case *Reply_Pins:
+		b = v.Pins.AppendJSON(putKey(b, start, `"pins":`))
 	}
 	return append(b, '}')
 }
@@ -1196,6 +1229,21 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "queue.release") {
 				x.Body = &Reply_QueueRelease{v}
 				f.end("queue.release", v.decodeJSON(d))
+			}
+		case "pin":
+			if v := new(Empty); f.alone(x.Body == nil, "pin") {
+				x.Body = &Reply_Pin{v}
+				f.end("pin", v.decodeJSON(d))
+			}
+		case "unpin":
+			if v := new(Empty); f.alone(x.Body == nil, "unpin") {
+				x.Body = &Reply_Unpin{v}
+				f.end("unpin", v.decodeJSON(d))
+			}
+		case "pins":
+			if v := new(PinsReply); f.alone(x.Body == nil, "pins") {
+				x.Body = &Reply_Pins{v}
+				f.end("pins", v.decodeJSON(d))
 			}
 		default:
 			f.skip()
@@ -4332,6 +4380,129 @@ func (x *Reaction) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *Pin) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *Pin) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "user":
+			f.str(2, "user", &x.User)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Unpin) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *Unpin) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "user":
+			f.str(2, "user", &x.User)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Pins) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"skip":`, x.Skip)
+	b = putString(b, start, `"user":`, x.User)
+	return append(b, '}')
+}
+
+func (x *Pins) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "skip":
+			number(&f, 1, "skip", &x.Skip)
+		case "user":
+			f.str(2, "user", &x.User)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *PinsReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"messages":`, x.Messages)
+	b = putNumber(b, start, `"next":`, x.Next)
+	return append(b, '}')
+}
+
+func (x *PinsReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "messages":
+			messages(&f, 0, "messages", &x.Messages)
+		case "next":
+			number(&f, 1, "next", &x.Next)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Receipts) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -5119,6 +5290,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"open":`, x.Open)
 	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	b = putBool(b, start, `"erased":`, x.Erased)
+	b = putBool(b, start, `"pins_changed":`, x.PinsChanged)
 	return append(b, '}')
 }
 
@@ -5182,6 +5354,8 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 			}
 		case "erased":
 			f.boolean(24, "erased", &x.Erased)
+		case "pins_changed":
+			f.boolean(25, "pins_changed", &x.PinsChanged)
 		default:
 			f.skip()
 		}

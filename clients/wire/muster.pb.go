@@ -757,6 +757,9 @@ type Command struct {
 	//	*Command_QueueClaim
 	//	*Command_QueueCommit
 	//	*Command_QueueRelease
+	//	*Command_Pin
+	//	*Command_Unpin
+	//	*Command_Pins
 	Method        isCommand_Method `protobuf_oneof:"method"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1364,6 +1367,33 @@ func (x *Command) GetQueueRelease() *QueueRelease {
 	return nil
 }
 
+func (x *Command) GetPin() *Pin {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Pin); ok {
+			return x.Pin
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetUnpin() *Unpin {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Unpin); ok {
+			return x.Unpin
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetPins() *Pins {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Pins); ok {
+			return x.Pins
+		}
+	}
+	return nil
+}
+
 type isCommand_Method interface {
 	isCommand_Method()
 }
@@ -1616,6 +1646,18 @@ type Command_QueueRelease struct {
 	QueueRelease *QueueRelease `protobuf:"bytes,70,opt,name=queue_release,json=queue.release,proto3,oneof"`
 }
 
+type Command_Pin struct {
+	Pin *Pin `protobuf:"bytes,71,opt,name=pin,proto3,oneof"`
+}
+
+type Command_Unpin struct {
+	Unpin *Unpin `protobuf:"bytes,72,opt,name=unpin,proto3,oneof"`
+}
+
+type Command_Pins struct {
+	Pins *Pins `protobuf:"bytes,73,opt,name=pins,proto3,oneof"`
+}
+
 func (*Command_Connect) isCommand_Method() {}
 
 func (*Command_Refresh) isCommand_Method() {}
@@ -1740,6 +1782,12 @@ func (*Command_QueueCommit) isCommand_Method() {}
 
 func (*Command_QueueRelease) isCommand_Method() {}
 
+func (*Command_Pin) isCommand_Method() {}
+
+func (*Command_Unpin) isCommand_Method() {}
+
+func (*Command_Pins) isCommand_Method() {}
+
 // Reply is a frame from the server: the reply to a command, a push, or, when empty, the server's ping.
 type Reply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1811,6 +1859,9 @@ type Reply struct {
 	//	*Reply_QueueClaim
 	//	*Reply_QueueCommit
 	//	*Reply_QueueRelease
+	//	*Reply_Pin
+	//	*Reply_Unpin
+	//	*Reply_Pins
 	Body          isReply_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2436,6 +2487,33 @@ func (x *Reply) GetQueueRelease() *Empty {
 	return nil
 }
 
+func (x *Reply) GetPin() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Pin); ok {
+			return x.Pin
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetUnpin() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Unpin); ok {
+			return x.Unpin
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetPins() *PinsReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Pins); ok {
+			return x.Pins
+		}
+	}
+	return nil
+}
+
 type isReply_Body interface {
 	isReply_Body()
 }
@@ -2696,6 +2774,18 @@ type Reply_QueueRelease struct {
 	QueueRelease *Empty `protobuf:"bytes,80,opt,name=queue_release,json=queue.release,proto3,oneof"`
 }
 
+type Reply_Pin struct {
+	Pin *Empty `protobuf:"bytes,81,opt,name=pin,proto3,oneof"`
+}
+
+type Reply_Unpin struct {
+	Unpin *Empty `protobuf:"bytes,82,opt,name=unpin,proto3,oneof"`
+}
+
+type Reply_Pins struct {
+	Pins *PinsReply `protobuf:"bytes,83,opt,name=pins,proto3,oneof"`
+}
+
 func (*Reply_Error) isReply_Body() {}
 
 func (*Reply_Connect) isReply_Body() {}
@@ -2823,6 +2913,12 @@ func (*Reply_QueueClaim) isReply_Body() {}
 func (*Reply_QueueCommit) isReply_Body() {}
 
 func (*Reply_QueueRelease) isReply_Body() {}
+
+func (*Reply_Pin) isReply_Body() {}
+
+func (*Reply_Unpin) isReply_Body() {}
+
+func (*Reply_Pins) isReply_Body() {}
 
 // Empty is the reply to a command that returns no data.
 type Empty struct {
@@ -9926,6 +10022,274 @@ func (x *Reaction) GetMine() bool {
 	return false
 }
 
+// Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already
+// pinned changes nothing.
+type Pin struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The offset of the message to pin.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pin) Reset() {
+	*x = Pin{}
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pin) ProtoMessage() {}
+
+func (x *Pin) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pin.ProtoReflect.Descriptor instead.
+func (*Pin) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+}
+
+func (x *Pin) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Pin) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Pin) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Pin) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// Unpin unpins a message. It requires the same role as `pin`. Unpinning a message that is not pinned changes nothing.
+type Unpin struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The offset of the message to unpin.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Unpin) Reset() {
+	*x = Unpin{}
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Unpin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Unpin) ProtoMessage() {}
+
+func (x *Unpin) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
+func (*Unpin) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+}
+
+func (x *Unpin) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Unpin) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Unpin) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Unpin) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// Pins lists a room's pinned messages for a member. It leaves out messages that `history` hides from them.
+type Pins struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The number of pinned messages to skip. To get the next page, pass the previous reply's `next`.
+	Skip uint32 `protobuf:"varint,2,opt,name=skip,proto3" json:"skip,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User          string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pins) Reset() {
+	*x = Pins{}
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pins) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pins) ProtoMessage() {}
+
+func (x *Pins) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pins.ProtoReflect.Descriptor instead.
+func (*Pins) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+}
+
+func (x *Pins) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Pins) GetSkip() uint32 {
+	if x != nil {
+		return x.Skip
+	}
+	return 0
+}
+
+func (x *Pins) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+// PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB.
+type PinsReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The messages with their current content, most recently pinned first.
+	Messages []*RoomMessage `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	// The value of `skip` for the next page. Absent on the last page.
+	Next          uint32 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PinsReply) Reset() {
+	*x = PinsReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PinsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PinsReply) ProtoMessage() {}
+
+func (x *PinsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
+func (*PinsReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+}
+
+func (x *PinsReply) GetMessages() []*RoomMessage {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *PinsReply) GetNext() uint32 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
 // Receipts lists the members who have received or read a message. Members who hide their receipts from this user are
 // left out.
 type Receipts struct {
@@ -9942,7 +10306,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9954,7 +10318,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9967,7 +10331,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -10004,7 +10368,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10016,7 +10380,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10029,7 +10393,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -10062,7 +10426,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10074,7 +10438,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10087,7 +10451,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -10136,7 +10500,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10148,7 +10512,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10161,7 +10525,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Append) GetRoom() string {
@@ -10224,7 +10588,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10236,7 +10600,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10249,7 +10613,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -10277,7 +10641,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10289,7 +10653,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10302,7 +10666,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -10355,7 +10719,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10367,7 +10731,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10380,7 +10744,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -10436,7 +10800,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10448,7 +10812,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10461,7 +10825,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -10484,7 +10848,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10496,7 +10860,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10509,7 +10873,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -10547,7 +10911,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10559,7 +10923,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10572,7 +10936,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Cast) GetRoom() string {
@@ -10630,7 +10994,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10642,7 +11006,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10655,7 +11019,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -10716,7 +11080,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10728,7 +11092,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10741,7 +11105,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *History) GetRoom() string {
@@ -10799,7 +11163,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10811,7 +11175,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10824,7 +11188,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -10852,7 +11216,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10864,7 +11228,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10877,7 +11241,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -10900,7 +11264,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10912,7 +11276,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10925,7 +11289,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -10959,7 +11323,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10971,7 +11335,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10984,7 +11348,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Read) GetRoom() string {
@@ -11029,7 +11393,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11041,7 +11405,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11054,7 +11418,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -11084,7 +11448,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11096,7 +11460,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11109,7 +11473,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -11168,7 +11532,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11180,7 +11544,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11193,7 +11557,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -11309,7 +11673,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11321,7 +11685,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11334,7 +11698,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -11380,7 +11744,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11392,7 +11756,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11405,7 +11769,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -11482,7 +11846,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11494,7 +11858,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11507,7 +11871,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -11645,14 +12009,17 @@ type RoomMessage struct {
 	Lobby *Lobby `protobuf:"bytes,24,opt,name=lobby,proto3" json:"lobby,omitempty"`
 	// In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats
 	// must then fetch a new snapshot.
-	Erased        bool `protobuf:"varint,25,opt,name=erased,proto3" json:"erased,omitempty"`
+	Erased bool `protobuf:"varint,25,opt,name=erased,proto3" json:"erased,omitempty"`
+	// True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no
+	// `from` if your backend made the change, or if a pinned message was deleted, erased or expired.
+	PinsChanged   bool `protobuf:"varint,26,opt,name=pins_changed,json=pinsChanged,proto3" json:"pins_changed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11664,7 +12031,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11677,7 +12044,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -11855,6 +12222,13 @@ func (x *RoomMessage) GetErased() bool {
 	return false
 }
 
+func (x *RoomMessage) GetPinsChanged() bool {
+	if x != nil {
+		return x.PinsChanged
+	}
+	return false
+}
+
 // RoomChange describes an update to a room, in the format of the `room.set` command.
 type RoomChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -11868,7 +12242,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11880,7 +12254,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11893,7 +12267,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -11930,7 +12304,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11942,7 +12316,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11955,7 +12329,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -12012,7 +12386,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12024,7 +12398,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12037,7 +12411,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Contact) GetUser() string {
@@ -12072,7 +12446,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12084,7 +12458,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12097,7 +12471,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -12120,7 +12494,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12132,7 +12506,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12145,7 +12519,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -12175,7 +12549,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12187,7 +12561,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12200,7 +12574,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -12240,7 +12614,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12252,7 +12626,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12265,7 +12639,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -12327,7 +12701,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12339,7 +12713,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12352,7 +12726,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Block) GetAdd() []string {
@@ -12405,7 +12779,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12417,7 +12791,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12430,7 +12804,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Publish) GetUser() string {
@@ -12495,7 +12869,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12507,7 +12881,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12520,7 +12894,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -12558,7 +12932,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12570,7 +12944,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12583,7 +12957,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -12627,7 +13001,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12639,7 +13013,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12652,7 +13026,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -12692,7 +13066,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12704,7 +13078,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12717,7 +13091,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -12773,7 +13147,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12785,7 +13159,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12798,7 +13172,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Device) GetProvider() string {
@@ -12839,7 +13213,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12851,7 +13225,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12864,7 +13238,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -12878,7 +13252,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12890,7 +13264,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12903,7 +13277,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -12934,7 +13308,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12946,7 +13320,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12959,7 +13333,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -13013,7 +13387,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13025,7 +13399,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13038,7 +13412,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -13090,7 +13464,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13102,7 +13476,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13115,7 +13489,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -13199,7 +13573,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13211,7 +13585,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13224,7 +13598,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Occupant) GetUser() string {
@@ -13268,7 +13642,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13280,7 +13654,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13293,7 +13667,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -13348,7 +13722,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13360,7 +13734,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13373,7 +13747,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Presence) GetUser() string {
@@ -13491,7 +13865,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13503,7 +13877,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13516,7 +13890,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -13566,7 +13940,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13578,7 +13952,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13591,7 +13965,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -13658,7 +14032,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13670,7 +14044,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13683,7 +14057,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -13755,7 +14129,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13767,7 +14141,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13780,7 +14154,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -13813,7 +14187,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13825,7 +14199,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13838,7 +14212,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -13879,7 +14253,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13891,7 +14265,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13904,7 +14278,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -13946,7 +14320,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13958,7 +14332,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13971,7 +14345,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -14029,7 +14403,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14041,7 +14415,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14054,7 +14428,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -14320,7 +14694,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xb4a\n" +
+	"\x04NONE\x10\x02\"\x82f\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12:\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\n" +
@@ -14473,8 +14847,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\xb4\x01\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18\xa3\x01\n" +
 	"\fcommit-match\x12\x1cPOST /v1/pools/{pool}/commit\x1a\"Create a match from leased tickets\"QRepeating the request while the players are still joining returns the same lobby.H\x00R\fqueue.commit\x12\xab\x01\n" +
 	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseBj\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18Z\n" +
-	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseH\x00R\rqueue.releaseB\b\n" +
-	"\x06method\"\xc0\x1a\n" +
+	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseH\x00R\rqueue.release\x12\xba\x01\n" +
+	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\x95\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x84\x01\n" +
+	"\vpin-message\x12+POST /v1/rooms/{room}/messages/{offset}/pin\x1a\rPin a message\"9Pinning a message that is already pinned changes nothing.H\x00R\x03pin\x12\xc4\x01\n" +
+	"\x05unpin\x18H \x01(\v2\x10.muster.v1.UnpinB\x99\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
+	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.H\x00R\x05unpin\x12\xc7\x01\n" +
+	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\x9f\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8e\x01\n" +
+	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.H\x00R\x04pinsB\b\n" +
+	"\x06method\"\xbc\x1b\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -14554,7 +14934,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vqueue_leave\x18M \x01(\v2\x10.muster.v1.EmptyH\x00R\vqueue.leave\x12>\n" +
 	"\vqueue_claim\x18N \x01(\v2\x1a.muster.v1.QueueClaimReplyH\x00R\vqueue.claim\x12A\n" +
 	"\fqueue_commit\x18O \x01(\v2\x1b.muster.v1.QueueCommitReplyH\x00R\fqueue.commit\x128\n" +
-	"\rqueue_release\x18P \x01(\v2\x10.muster.v1.EmptyH\x00R\rqueue.releaseB\x06\n" +
+	"\rqueue_release\x18P \x01(\v2\x10.muster.v1.EmptyH\x00R\rqueue.release\x12$\n" +
+	"\x03pin\x18Q \x01(\v2\x10.muster.v1.EmptyH\x00R\x03pin\x12(\n" +
+	"\x05unpin\x18R \x01(\v2\x10.muster.v1.EmptyH\x00R\x05unpin\x12*\n" +
+	"\x04pins\x18S \x01(\v2\x14.muster.v1.PinsReplyH\x00R\x04pinsB\x06\n" +
 	"\x04body\"\a\n" +
 	"\x05Empty\"\x81\x02\n" +
 	"\x05Error\x12\x18\n" +
@@ -15144,7 +15527,24 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bReaction\x12\x16\n" +
 	"\x03key\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03key\x12\x1a\n" +
 	"\x05count\x18\x02 \x01(\rB\x04\xa8\xb5\x18\x01R\x05count\x12\x12\n" +
-	"\x04mine\x18\x03 \x01(\bR\x04mine\"P\n" +
+	"\x04mine\x18\x03 \x01(\bR\x04mine\"h\n" +
+	"\x03Pin\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"j\n" +
+	"\x05Unpin\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"B\n" +
+	"\x04Pins\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04skip\x18\x02 \x01(\rR\x04skip\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\"S\n" +
+	"\tPinsReply\x122\n" +
+	"\bmessages\x18\x01 \x03(\v2\x16.muster.v1.RoomMessageR\bmessages\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\rR\x04next\"P\n" +
 	"\bReceipts\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
@@ -15268,7 +15668,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
-	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xf2\x05\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\x95\x06\n" +
 	"\vRoomMessage\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
@@ -15295,7 +15695,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04text\x18\x16 \x01(\tR\x04text\x12\x12\n" +
 	"\x04open\x18\x17 \x01(\bR\x04open\x12&\n" +
 	"\x05lobby\x18\x18 \x01(\v2\x10.muster.v1.LobbyR\x05lobby\x12\x16\n" +
-	"\x06erased\x18\x19 \x01(\bR\x06erased\"v\n" +
+	"\x06erased\x18\x19 \x01(\bR\x06erased\x12!\n" +
+	"\fpins_changed\x18\x1a \x01(\bR\vpinsChanged\"v\n" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
@@ -15523,7 +15924,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 142)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 146)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -15622,60 +16023,64 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*React)(nil),                     // 94: muster.v1.React
 	(*Reacted)(nil),                   // 95: muster.v1.Reacted
 	(*Reaction)(nil),                  // 96: muster.v1.Reaction
-	(*Receipts)(nil),                  // 97: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 98: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 99: muster.v1.Ticks
-	(*Append)(nil),                    // 100: muster.v1.Append
-	(*AppendReply)(nil),               // 101: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 102: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 103: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 104: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 105: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 106: muster.v1.Cast
-	(*CastPush)(nil),                  // 107: muster.v1.CastPush
-	(*History)(nil),                   // 108: muster.v1.History
-	(*Histories)(nil),                 // 109: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 110: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 111: muster.v1.RoomOffset
-	(*Read)(nil),                      // 112: muster.v1.Read
-	(*Conversations)(nil),             // 113: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 114: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 115: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 116: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 117: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 118: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 119: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 120: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 121: muster.v1.MemberChange
-	(*Contact)(nil),                   // 122: muster.v1.Contact
-	(*ContactReply)(nil),              // 123: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 124: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 125: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 126: muster.v1.ContactRow
-	(*Block)(nil),                     // 127: muster.v1.Block
-	(*Publish)(nil),                   // 128: muster.v1.Publish
-	(*PublishReply)(nil),              // 129: muster.v1.PublishReply
-	(*Ack)(nil),                       // 130: muster.v1.Ack
-	(*RoomAck)(nil),                   // 131: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 132: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 133: muster.v1.Device
-	(*WebpushKey)(nil),                // 134: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 135: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 136: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 137: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 138: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 139: muster.v1.Occupant
-	(*DeviceState)(nil),               // 140: muster.v1.DeviceState
-	(*Presence)(nil),                  // 141: muster.v1.Presence
-	(*Self)(nil),                      // 142: muster.v1.Self
-	(*TypingPush)(nil),                // 143: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 144: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 145: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 146: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 147: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 148: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 149: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 150: google.protobuf.FieldOptions
+	(*Pin)(nil),                       // 97: muster.v1.Pin
+	(*Unpin)(nil),                     // 98: muster.v1.Unpin
+	(*Pins)(nil),                      // 99: muster.v1.Pins
+	(*PinsReply)(nil),                 // 100: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 101: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 102: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 103: muster.v1.Ticks
+	(*Append)(nil),                    // 104: muster.v1.Append
+	(*AppendReply)(nil),               // 105: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 106: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 107: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 108: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 109: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 110: muster.v1.Cast
+	(*CastPush)(nil),                  // 111: muster.v1.CastPush
+	(*History)(nil),                   // 112: muster.v1.History
+	(*Histories)(nil),                 // 113: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 114: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 115: muster.v1.RoomOffset
+	(*Read)(nil),                      // 116: muster.v1.Read
+	(*Conversations)(nil),             // 117: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 118: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 119: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 120: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 121: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 122: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 123: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 124: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 125: muster.v1.MemberChange
+	(*Contact)(nil),                   // 126: muster.v1.Contact
+	(*ContactReply)(nil),              // 127: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 128: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 129: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 130: muster.v1.ContactRow
+	(*Block)(nil),                     // 131: muster.v1.Block
+	(*Publish)(nil),                   // 132: muster.v1.Publish
+	(*PublishReply)(nil),              // 133: muster.v1.PublishReply
+	(*Ack)(nil),                       // 134: muster.v1.Ack
+	(*RoomAck)(nil),                   // 135: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 136: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 137: muster.v1.Device
+	(*WebpushKey)(nil),                // 138: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 139: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 140: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 141: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 142: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 143: muster.v1.Occupant
+	(*DeviceState)(nil),               // 144: muster.v1.DeviceState
+	(*Presence)(nil),                  // 145: muster.v1.Presence
+	(*Self)(nil),                      // 146: muster.v1.Self
+	(*TypingPush)(nil),                // 147: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 148: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 149: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 150: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 151: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 152: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 153: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 154: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -15698,35 +16103,35 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	122, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	124, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	127, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	128, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	130, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	132, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	133, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	126, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	128, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	131, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	132, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	134, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	136, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	137, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
 	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
 	90,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
-	108, // 30: muster.v1.Command.history:type_name -> muster.v1.History
+	112, // 30: muster.v1.Command.history:type_name -> muster.v1.History
 	68,  // 31: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
 	76,  // 32: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
 	77,  // 33: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
 	78,  // 34: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
 	87,  // 35: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	112, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
-	113, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	117, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	116, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
+	117, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	121, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	44,  // 39: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
 	86,  // 40: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
 	92,  // 41: muster.v1.Command.edit:type_name -> muster.v1.Edit
 	93,  // 42: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	106, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	109, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	110, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	113, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
 	94,  // 45: muster.v1.Command.react:type_name -> muster.v1.React
-	97,  // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	100, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
-	103, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	101, // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	104, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
+	107, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
 	85,  // 49: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
 	79,  // 50: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
 	80,  // 51: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
@@ -15736,7 +16141,7 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	49,  // 55: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
 	51,  // 56: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
 	52,  // 57: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	134, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	138, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
 	71,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
 	56,  // 60: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
 	59,  // 61: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
@@ -15744,191 +16149,198 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	62,  // 63: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
 	64,  // 64: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
 	67,  // 65: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	13,  // 66: muster.v1.Reply.error:type_name -> muster.v1.Error
-	16,  // 67: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	18,  // 68: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	12,  // 69: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	21,  // 70: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	23,  // 71: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	25,  // 72: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	12,  // 73: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	12,  // 74: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	12,  // 75: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	12,  // 76: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	12,  // 77: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	12,  // 78: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	12,  // 79: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	36,  // 80: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	12,  // 81: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	39,  // 82: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	123, // 83: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	125, // 84: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	12,  // 85: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	129, // 86: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	12,  // 87: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	12,  // 88: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	12,  // 89: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	149, // 90: muster.v1.Reply.push:type_name -> muster.v1.Push
-	42,  // 91: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	42,  // 92: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	91,  // 93: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	118, // 94: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	42,  // 95: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	12,  // 96: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	42,  // 97: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	42,  // 98: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	88,  // 99: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	115, // 100: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	114, // 101: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	12,  // 102: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	42,  // 103: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	12,  // 104: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	91,  // 105: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	91,  // 106: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	12,  // 107: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	110, // 108: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	95,  // 109: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	98,  // 110: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	101, // 111: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	104, // 112: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	12,  // 113: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	42,  // 114: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	42,  // 115: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	42,  // 116: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	42,  // 117: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	84,  // 118: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	12,  // 119: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	42,  // 120: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	12,  // 121: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	135, // 122: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	73,  // 123: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	57,  // 124: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	61,  // 125: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	12,  // 126: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	63,  // 127: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	66,  // 128: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	12,  // 129: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	74,  // 130: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 131: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	35,  // 132: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	15,  // 133: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	141, // 134: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	36,  // 135: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	142, // 136: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	136, // 137: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	114, // 138: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	141, // 139: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	141, // 140: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	31,  // 141: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	31,  // 142: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	31,  // 143: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	31,  // 144: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	31,  // 145: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	31,  // 146: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	31,  // 147: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	33,  // 148: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	31,  // 149: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	139, // 150: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	13,  // 151: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	139, // 152: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	45,  // 153: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	43,  // 154: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	48,  // 155: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	45,  // 156: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	43,  // 157: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	53,  // 158: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	45,  // 159: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	43,  // 160: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	46,  // 161: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	47,  // 162: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	50,  // 163: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	48,  // 164: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	54,  // 165: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	55,  // 166: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	58,  // 167: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	61,  // 168: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	61,  // 169: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	65,  // 170: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 171: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	69,  // 172: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	71,  // 173: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	72,  // 174: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	70,  // 175: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 176: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 177: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	72,  // 178: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	74,  // 179: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	75,  // 180: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	89,  // 181: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	96,  // 182: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	105, // 183: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	90,  // 184: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	111, // 185: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	118, // 186: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	115, // 187: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	119, // 188: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	116, // 189: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	99,  // 190: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	119, // 191: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 192: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	99,  // 193: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	121, // 194: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	120, // 195: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	96,  // 196: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	95,  // 197: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 198: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	45,  // 199: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 200: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 201: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	126, // 202: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	126, // 203: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	131, // 204: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	138, // 205: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	137, // 206: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 207: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 208: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 209: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 210: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 211: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	140, // 212: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 213: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	141, // 214: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 215: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 216: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	139, // 217: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	139, // 218: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	145, // 219: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 220: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	141, // 221: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	142, // 222: muster.v1.Push.self:type_name -> muster.v1.Self
-	143, // 223: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	144, // 224: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	146, // 225: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	147, // 226: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	148, // 227: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	136, // 228: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	126, // 229: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	119, // 230: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	115, // 231: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	107, // 232: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	99,  // 233: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	95,  // 234: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	102, // 235: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	73,  // 236: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	61,  // 237: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	150, // 238: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	150, // 239: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	150, // 240: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	150, // 241: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	150, // 242: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	150, // 243: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 244: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 245: muster.v1.http:type_name -> muster.v1.Route
-	246, // [246:246] is the sub-list for method output_type
-	246, // [246:246] is the sub-list for method input_type
-	244, // [244:246] is the sub-list for extension type_name
-	238, // [238:244] is the sub-list for extension extendee
-	0,   // [0:238] is the sub-list for field type_name
+	97,  // 66: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	98,  // 67: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	99,  // 68: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	13,  // 69: muster.v1.Reply.error:type_name -> muster.v1.Error
+	16,  // 70: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	18,  // 71: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	12,  // 72: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	21,  // 73: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	23,  // 74: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	25,  // 75: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	12,  // 76: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	12,  // 77: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	12,  // 78: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	12,  // 79: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	12,  // 80: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	12,  // 81: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	12,  // 82: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	36,  // 83: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	12,  // 84: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	39,  // 85: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	127, // 86: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	129, // 87: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	12,  // 88: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	133, // 89: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	12,  // 90: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	12,  // 91: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	12,  // 92: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	153, // 93: muster.v1.Reply.push:type_name -> muster.v1.Push
+	42,  // 94: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	42,  // 95: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	91,  // 96: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	122, // 97: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	42,  // 98: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	12,  // 99: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	42,  // 100: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	42,  // 101: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	88,  // 102: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	119, // 103: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	118, // 104: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	12,  // 105: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	42,  // 106: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	12,  // 107: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	91,  // 108: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	91,  // 109: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	12,  // 110: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	114, // 111: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	95,  // 112: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	102, // 113: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	105, // 114: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	108, // 115: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	12,  // 116: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	42,  // 117: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	42,  // 118: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	42,  // 119: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	42,  // 120: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	84,  // 121: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	12,  // 122: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	42,  // 123: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	12,  // 124: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	139, // 125: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	73,  // 126: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	57,  // 127: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	61,  // 128: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	12,  // 129: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	63,  // 130: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	66,  // 131: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	12,  // 132: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	12,  // 133: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	12,  // 134: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	100, // 135: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	74,  // 136: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 137: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	35,  // 138: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	15,  // 139: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	145, // 140: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	36,  // 141: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	146, // 142: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	140, // 143: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	118, // 144: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	145, // 145: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	145, // 146: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	31,  // 147: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	31,  // 148: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	31,  // 149: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	31,  // 150: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	31,  // 151: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	31,  // 152: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	31,  // 153: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	33,  // 154: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	31,  // 155: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	143, // 156: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	13,  // 157: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	143, // 158: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	45,  // 159: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	43,  // 160: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	48,  // 161: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	45,  // 162: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	43,  // 163: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	53,  // 164: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	45,  // 165: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	43,  // 166: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	46,  // 167: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	47,  // 168: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	50,  // 169: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	48,  // 170: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	54,  // 171: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	55,  // 172: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	58,  // 173: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	61,  // 174: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	61,  // 175: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	65,  // 176: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 177: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	69,  // 178: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	71,  // 179: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	72,  // 180: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	70,  // 181: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 182: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 183: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	72,  // 184: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	74,  // 185: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	75,  // 186: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	89,  // 187: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	96,  // 188: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	123, // 189: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	109, // 190: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	90,  // 191: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	115, // 192: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	122, // 193: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	119, // 194: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	123, // 195: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	120, // 196: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	103, // 197: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	123, // 198: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 199: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	103, // 200: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	125, // 201: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	124, // 202: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	96,  // 203: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	95,  // 204: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 205: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	45,  // 206: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 207: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 208: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	130, // 209: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	130, // 210: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	135, // 211: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	142, // 212: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	141, // 213: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 214: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 215: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 216: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 217: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 218: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	144, // 219: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 220: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	145, // 221: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 222: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 223: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	143, // 224: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	143, // 225: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	149, // 226: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 227: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	145, // 228: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	146, // 229: muster.v1.Push.self:type_name -> muster.v1.Self
+	147, // 230: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	148, // 231: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	150, // 232: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	151, // 233: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	152, // 234: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	140, // 235: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	130, // 236: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	123, // 237: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	119, // 238: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	111, // 239: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	103, // 240: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	95,  // 241: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	106, // 242: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	73,  // 243: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	61,  // 244: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	154, // 245: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	154, // 246: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	154, // 247: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	154, // 248: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	154, // 249: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	154, // 250: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 251: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 252: muster.v1.http:type_name -> muster.v1.Route
+	253, // [253:253] is the sub-list for method output_type
+	253, // [253:253] is the sub-list for method input_type
+	251, // [251:253] is the sub-list for extension type_name
+	245, // [245:251] is the sub-list for extension extendee
+	0,   // [0:245] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -16000,6 +16412,9 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_QueueClaim)(nil),
 		(*Command_QueueCommit)(nil),
 		(*Command_QueueRelease)(nil),
+		(*Command_Pin)(nil),
+		(*Command_Unpin)(nil),
+		(*Command_Pins)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[3].OneofWrappers = []any{
 		(*Reply_Error)(nil),
@@ -16066,6 +16481,9 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_QueueClaim)(nil),
 		(*Reply_QueueCommit)(nil),
 		(*Reply_QueueRelease)(nil),
+		(*Reply_Pin)(nil),
+		(*Reply_Unpin)(nil),
+		(*Reply_Pins)(nil),
 	}
 	file_clients_wire_muster_proto_msgTypes[6].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[14].OneofWrappers = []any{}
@@ -16074,15 +16492,15 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[37].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[38].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[74].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[100].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[109].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[104].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[113].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   142,
+			NumMessages:   146,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

@@ -588,4 +588,53 @@ func (a *API) addCommandRoutes() {
 		return empty{}, err
 	})
 
+	handle(a, huma.Operation{
+		OperationID: "pin-message", Method: "POST", Path: "/v1/rooms/{room}/messages/{offset}/pin", Tags: []string{"persistent rooms"},
+		Summary:     "Pin a message",
+		Description: "Pinning a message that is already pinned changes nothing.",
+		RequestBody: commandBody(new(wire.Pin), "room", "offset", "user"),
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		OffsetPath
+		Body *command[wire.Pin, *wire.Pin]
+	}) (empty, error) {
+		m := in.Body.message()
+		m.Room = in.Room
+		m.Offset = in.Offset
+		_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Pin{Pin: m}})
+		return empty{}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "unpin-message", Method: "DELETE", Path: "/v1/rooms/{room}/messages/{offset}/pin", Tags: []string{"persistent rooms"},
+		Summary:     "Unpin a message",
+		Description: "Unpinning a message that is not pinned changes nothing.",
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		OffsetPath
+		ClientId string `query:"client_id" doc:"An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."`
+	}) (empty, error) {
+		m := new(wire.Unpin)
+		m.Room = in.Room
+		m.Offset = in.Offset
+		m.ClientId = in.ClientId
+		_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Unpin{Unpin: m}})
+		return empty{}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "pins", Method: "GET", Path: "/v1/rooms/{room}/pins", Tags: []string{"persistent rooms"},
+		Summary:     "List a room's pinned messages",
+		Description: "Returns the messages with their current content, most recently pinned first.",
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		Skip uint32 `query:"skip" doc:"The number of pinned messages to skip. To get the next page, pass the previous reply's next."`
+	}) (reply[wire.PinsReply, *wire.PinsReply], error) {
+		m := new(wire.Pins)
+		m.Room = in.Room
+		m.Skip = in.Skip
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Pins{Pins: m}})
+		return reply[wire.PinsReply, *wire.PinsReply]{r.GetPins()}, err
+	})
+
 }

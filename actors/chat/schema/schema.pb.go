@@ -45,6 +45,7 @@ type Head struct {
 	Reacted       []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
 	ReactedAt     int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
 	Streams       []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
+	Pins          []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"` // most recently pinned first
 	Members       uint32                 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
 	Owner         string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
 	LastJoin      uint64                 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
@@ -213,6 +214,13 @@ func (x *Head) GetReactedAt() int64 {
 func (x *Head) GetStreams() []*Stream {
 	if x != nil {
 		return x.Streams
+	}
+	return nil
+}
+
+func (x *Head) GetPins() []*Pin {
+	if x != nil {
+		return x.Pins
 	}
 	return nil
 }
@@ -676,6 +684,59 @@ func (x *ReactionKeys) GetKeys() []string {
 	return nil
 }
 
+// Pin is a pinned message.
+type Pin struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
+	OnlyFor       uint32                 `protobuf:"varint,2,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"` // in a direct room with a block: the Member.number of the only user who sees the pin
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pin) Reset() {
+	*x = Pin{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pin) ProtoMessage() {}
+
+func (x *Pin) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pin.ProtoReflect.Descriptor instead.
+func (*Pin) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Pin) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Pin) GetOnlyFor() uint32 {
+	if x != nil {
+		return x.OnlyFor
+	}
+	return 0
+}
+
 // Stream is a streamed message that is still open.
 type Stream struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -687,7 +748,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -699,7 +760,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -712,7 +773,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{4}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Stream) GetOffset() uint64 {
@@ -740,7 +801,7 @@ type StreamTail struct {
 
 func (x *StreamTail) Reset() {
 	*x = StreamTail{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -752,7 +813,7 @@ func (x *StreamTail) String() string {
 func (*StreamTail) ProtoMessage() {}
 
 func (x *StreamTail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -765,7 +826,7 @@ func (x *StreamTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamTail.ProtoReflect.Descriptor instead.
 func (*StreamTail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{5}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *StreamTail) GetText() string {
@@ -795,7 +856,7 @@ type Round struct {
 
 func (x *Round) Reset() {
 	*x = Round{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -807,7 +868,7 @@ func (x *Round) String() string {
 func (*Round) ProtoMessage() {}
 
 func (x *Round) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -820,7 +881,7 @@ func (x *Round) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Round.ProtoReflect.Descriptor instead.
 func (*Round) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{6}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Round) GetAt() int64 {
@@ -872,7 +933,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -884,7 +945,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -897,7 +958,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -1018,7 +1079,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1030,7 +1091,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1043,7 +1104,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Scheduled) GetMessage() *wire.ScheduledMessage {
@@ -1064,7 +1125,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xf1\x06\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\x97\a\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -1088,7 +1149,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\areacted\x18\x16 \x03(\x04R\areacted\x12\x1d\n" +
 	"\n" +
 	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12-\n" +
-	"\astreams\x18\x18 \x03(\v2\x13.muster.chat.StreamR\astreams\x12\x18\n" +
+	"\astreams\x18\x18 \x03(\v2\x13.muster.chat.StreamR\astreams\x12$\n" +
+	"\x04pins\x18! \x03(\v2\x10.muster.chat.PinR\x04pins\x12\x18\n" +
 	"\amembers\x18\x05 \x01(\rR\amembers\x12\x14\n" +
 	"\x05owner\x18\r \x01(\tR\x05owner\x12\x1b\n" +
 	"\tlast_join\x18\x11 \x01(\x04R\blastJoin\x12#\n" +
@@ -1147,7 +1209,10 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x0eprevious_reply\x18\t \x01(\x04R\rpreviousReply\x12\x14\n" +
 	"\x05cause\x18\x14 \x01(\tR\x05cause\"\"\n" +
 	"\fReactionKeys\x12\x12\n" +
-	"\x04keys\x18\x01 \x03(\tR\x04keys\"9\n" +
+	"\x04keys\x18\x01 \x03(\tR\x04keys\"8\n" +
+	"\x03Pin\x12\x16\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x19\n" +
+	"\bonly_for\x18\x02 \x01(\rR\aonlyFor\"9\n" +
 	"\x06Stream\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x17\n" +
 	"\aends_at\x18\x02 \x01(\x03R\x06endsAt\"0\n" +
@@ -1186,33 +1251,35 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 	return file_actors_chat_schema_schema_proto_rawDescData
 }
 
-var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
+var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(*Head)(nil),                  // 0: muster.chat.Head
 	(*Member)(nil),                // 1: muster.chat.Member
 	(*Entry)(nil),                 // 2: muster.chat.Entry
 	(*ReactionKeys)(nil),          // 3: muster.chat.ReactionKeys
-	(*Stream)(nil),                // 4: muster.chat.Stream
-	(*StreamTail)(nil),            // 5: muster.chat.StreamTail
-	(*Round)(nil),                 // 6: muster.chat.Round
-	(*Message)(nil),               // 7: muster.chat.Message
-	(*Scheduled)(nil),             // 8: muster.chat.Scheduled
-	(*wire.RoomMessage)(nil),      // 9: muster.v1.RoomMessage
-	(*wire.ScheduledMessage)(nil), // 10: muster.v1.ScheduledMessage
+	(*Pin)(nil),                   // 4: muster.chat.Pin
+	(*Stream)(nil),                // 5: muster.chat.Stream
+	(*StreamTail)(nil),            // 6: muster.chat.StreamTail
+	(*Round)(nil),                 // 7: muster.chat.Round
+	(*Message)(nil),               // 8: muster.chat.Message
+	(*Scheduled)(nil),             // 9: muster.chat.Scheduled
+	(*wire.RoomMessage)(nil),      // 10: muster.v1.RoomMessage
+	(*wire.ScheduledMessage)(nil), // 11: muster.v1.ScheduledMessage
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	4,  // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	6,  // 1: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	6,  // 2: muster.chat.Head.round:type_name -> muster.chat.Round
-	9,  // 3: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
-	8,  // 4: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	8,  // 5: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
-	10, // 6: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	7,  // [7:7] is the sub-list for method output_type
-	7,  // [7:7] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	5,  // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	4,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	7,  // 2: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	7,  // 3: muster.chat.Head.round:type_name -> muster.chat.Round
+	10, // 4: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	9,  // 5: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	9,  // 6: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	11, // 7: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	8,  // [8:8] is the sub-list for method output_type
+	8,  // [8:8] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_schema_schema_proto_init() }
@@ -1220,7 +1287,7 @@ func file_actors_chat_schema_schema_proto_init() {
 	if File_actors_chat_schema_schema_proto != nil {
 		return
 	}
-	file_actors_chat_schema_schema_proto_msgTypes[7].OneofWrappers = []any{
+	file_actors_chat_schema_schema_proto_msgTypes[8].OneofWrappers = []any{
 		(*Message_Member)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_Erased)(nil),
@@ -1233,7 +1300,7 @@ func file_actors_chat_schema_schema_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   9,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -101,6 +101,9 @@ namespace Muster {
 		public QueueClaim QueueClaim;
 		public QueueCommit QueueCommit;
 		public QueueRelease QueueRelease;
+		public Pin Pin;
+		public Unpin Unpin;
+		public Pins Pins;
 
 		public static Command FromJson(JsonValue json) => !Codec.Has(json) ? null : new Command {
 			Id = Codec.Uint64(json["id"]),
@@ -166,6 +169,9 @@ namespace Muster {
 			QueueClaim = Muster.QueueClaim.FromJson(json["queue.claim"]),
 			QueueCommit = Muster.QueueCommit.FromJson(json["queue.commit"]),
 			QueueRelease = Muster.QueueRelease.FromJson(json["queue.release"]),
+			Pin = Muster.Pin.FromJson(json["pin"]),
+			Unpin = Muster.Unpin.FromJson(json["unpin"]),
+			Pins = Muster.Pins.FromJson(json["pins"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -232,6 +238,9 @@ namespace Muster {
 			Codec.Put(json, "queue.claim", QueueClaim);
 			Codec.Put(json, "queue.commit", QueueCommit);
 			Codec.Put(json, "queue.release", QueueRelease);
+			Codec.Put(json, "pin", Pin);
+			Codec.Put(json, "unpin", Unpin);
+			Codec.Put(json, "pins", Pins);
 			return json;
 		}
 	}
@@ -304,6 +313,9 @@ namespace Muster {
 		public QueueClaimReply QueueClaim;
 		public QueueCommitReply QueueCommit;
 		public Empty QueueRelease;
+		public Empty Pin;
+		public Empty Unpin;
+		public PinsReply Pins;
 
 		public static Reply FromJson(JsonValue json) => !Codec.Has(json) ? null : new Reply {
 			Id = Codec.Uint64(json["id"]),
@@ -371,6 +383,9 @@ namespace Muster {
 			QueueClaim = Muster.QueueClaimReply.FromJson(json["queue.claim"]),
 			QueueCommit = Muster.QueueCommitReply.FromJson(json["queue.commit"]),
 			QueueRelease = Muster.Empty.FromJson(json["queue.release"]),
+			Pin = Muster.Empty.FromJson(json["pin"]),
+			Unpin = Muster.Empty.FromJson(json["unpin"]),
+			Pins = Muster.PinsReply.FromJson(json["pins"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -439,6 +454,9 @@ namespace Muster {
 			Codec.Put(json, "queue.claim", QueueClaim);
 			Codec.Put(json, "queue.commit", QueueCommit);
 			Codec.Put(json, "queue.release", QueueRelease);
+			Codec.Put(json, "pin", Pin);
+			Codec.Put(json, "unpin", Unpin);
+			Codec.Put(json, "pins", Pins);
 			return json;
 		}
 	}
@@ -3201,6 +3219,111 @@ namespace Muster {
 		}
 	}
 
+	/// <summary>Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing.</summary>
+	public sealed class Pin : Request<Empty> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>The offset of the message to pin.</summary>
+		public ulong Offset;
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "pin";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override Empty AnswerIn(Reply reply) => reply.Pin;
+		public static Pin FromJson(JsonValue json) => !Codec.Has(json) ? null : new Pin {
+			Room = Codec.String(json["room"]),
+			Offset = Codec.Uint64(json["offset"]),
+			User = Codec.String(json["user"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>Unpin unpins a message. It requires the same role as `pin`. Unpinning a message that is not pinned changes nothing.</summary>
+	public sealed class Unpin : Request<Empty> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>The offset of the message to unpin.</summary>
+		public ulong Offset;
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "unpin";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override Empty AnswerIn(Reply reply) => reply.Unpin;
+		public static Unpin FromJson(JsonValue json) => !Codec.Has(json) ? null : new Unpin {
+			Room = Codec.String(json["room"]),
+			Offset = Codec.Uint64(json["offset"]),
+			User = Codec.String(json["user"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>Pins lists a room's pinned messages for a member. It leaves out messages that `history` hides from them.</summary>
+	public sealed class Pins : Request<PinsReply> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>The number of pinned messages to skip. To get the next page, pass the previous reply's `next`.</summary>
+		public uint Skip;
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+
+		internal override string Method => "pins";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override PinsReply AnswerIn(Reply reply) => reply.Pins;
+		public static Pins FromJson(JsonValue json) => !Codec.Has(json) ? null : new Pins {
+			Room = Codec.String(json["room"]),
+			Skip = Codec.Uint32(json["skip"]),
+			User = Codec.String(json["user"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "skip", Skip);
+			Codec.Put(json, "user", User);
+			return json;
+		}
+	}
+
+	/// <summary>PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB.</summary>
+	public sealed class PinsReply : Message {
+		/// <summary>The messages with their current content, most recently pinned first.</summary>
+		public List<RoomMessage> Messages = new List<RoomMessage>();
+		/// <summary>The value of `skip` for the next page. Absent on the last page.</summary>
+		public uint Next;
+
+		public static PinsReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new PinsReply {
+			Messages = Codec.List(json["messages"], v => Muster.RoomMessage.FromJson(v)),
+			Next = Codec.Uint32(json["next"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "messages", Messages);
+			Codec.Put(json, "next", Next);
+			return json;
+		}
+	}
+
 	/// <summary>Receipts lists the members who have received or read a message. Members who hide their receipts from this user are left out.</summary>
 	public sealed class Receipts : Request<ReceiptsReply> {
 		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
@@ -3890,6 +4013,8 @@ namespace Muster {
 		public LobbyStatus Lobby;
 		/// <summary>In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats must then fetch a new snapshot.</summary>
 		public bool Erased;
+		/// <summary>True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no `from` if your backend made the change, or if a pinned message was deleted, erased or expired.</summary>
+		public bool PinsChanged;
 
 		public static RoomMessage FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomMessage {
 			Room = Codec.String(json["room"]),
@@ -3917,6 +4042,7 @@ namespace Muster {
 			Open = Codec.Bool(json["open"]),
 			Lobby = Muster.LobbyStatus.FromJson(json["lobby"]),
 			Erased = Codec.Bool(json["erased"]),
+			PinsChanged = Codec.Bool(json["pins_changed"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3945,6 +4071,7 @@ namespace Muster {
 			Codec.Put(json, "open", Open);
 			Codec.Put(json, "lobby", Lobby);
 			Codec.Put(json, "erased", Erased);
+			Codec.Put(json, "pins_changed", PinsChanged);
 			return json;
 		}
 	}

@@ -558,6 +558,29 @@ func (c *Client) Append(ctx context.Context, room string, offset int64, r Append
 	})
 }
 
+// UnpinMessage calls DELETE /v1/rooms/{room}/messages/{offset}/pin. Unpin a message. Unpinning a message that
+// is not pinned changes nothing.
+func (c *Client) UnpinMessage(ctx context.Context, room string, offset int64) error {
+	return c.act(ctx, call{
+		method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}/pin",
+		args:    []any{room, offset},
+		asUser:  true,
+		queryID: true,
+	})
+}
+
+// PinMessage calls POST /v1/rooms/{room}/messages/{offset}/pin. Pin a message. Pinning a message that is
+// already pinned changes nothing.
+func (c *Client) PinMessage(ctx context.Context, room string, offset int64, r PinMessageRequest) error {
+	return c.act(ctx, call{
+		method: "POST", path: "/v1/rooms/{room}/messages/{offset}/pin",
+		args:   []any{room, offset},
+		body:   &r,
+		id:     &r.ClientID,
+		asUser: true,
+	})
+}
+
 // React calls POST /v1/rooms/{room}/messages/{offset}/reactions. Add or remove a reaction.
 func (c *Client) React(ctx context.Context, room string, offset int64, r ReactRequest) (Reacted, error) {
 	return ask[Reacted](ctx, c, call{
@@ -574,6 +597,17 @@ func (c *Client) Receipts(ctx context.Context, room string, offset int64) (Recei
 	return ask[ReceiptsReply](ctx, c, call{
 		method: "GET", path: "/v1/rooms/{room}/messages/{offset}/receipts",
 		args:   []any{room, offset},
+		asUser: true,
+	})
+}
+
+// Pins calls GET /v1/rooms/{room}/pins. List a room's pinned messages. Returns the messages with their current
+// content, most recently pinned first.
+func (c *Client) Pins(ctx context.Context, room string, r PinsRequest) (PinsReply, error) {
+	return ask[PinsReply](ctx, c, call{
+		method: "GET", path: "/v1/rooms/{room}/pins",
+		args:   []any{room},
+		query:  map[string]any{"skip": r.Skip},
 		asUser: true,
 	})
 }
@@ -2117,6 +2151,27 @@ type OwnSeat struct {
 	Room string `json:"room"`
 }
 
+// PinMessageRequest holds the parameters of PinMessage.
+type PinMessageRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+}
+
+// PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB.
+type PinsReply struct {
+	// The messages with their current content, most recently pinned first.
+	Messages []RoomMessage `json:"messages,omitzero"`
+	// The value of `skip` for the next page. Absent on the last page.
+	Next int64 `json:"next,omitzero"`
+}
+
+// PinsRequest holds the parameters of Pins.
+type PinsRequest struct {
+	// The number of pinned messages to skip. To get the next page, pass the previous reply's next.
+	Skip int64 `json:"-"`
+}
+
 type Presence struct {
 	// The activity of the user's highest-priority claim that has one.
 	Activity json.RawMessage `json:"activity,omitzero"`
@@ -2523,6 +2578,9 @@ type RoomMessage struct {
 	Offset int64 `json:"offset"`
 	// True while a streamed message can still receive text.
 	Open bool `json:"open,omitzero"`
+	// True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has
+	// no `from` if your backend made the change, or if a pinned message was deleted, erased or expired.
+	PinsChanged bool `json:"pins_changed,omitzero"`
 	// The plain text that represents the message in conversation lists.
 	Preview string `json:"preview,omitzero"`
 	// Set on a reaction event: the messages whose reactions changed, with their current reactions.

@@ -122,7 +122,8 @@ const IDEMPOTENT = [
 	"lobby.list",
 	"lobby.mine",
 	"queue.join",
-	"queue.leave"
+	"queue.leave",
+	"pins"
 ];
 const DEDUPLICATED = [
 	"publish",
@@ -142,7 +143,9 @@ const DEDUPLICATED = [
 	"lobby.server",
 	"lobby.seat",
 	"lobby.reserve",
-	"lobby.invite"
+	"lobby.invite",
+	"pin",
+	"unpin"
 ];
 // src/retry.ts
 const BACKOFF_MS = {

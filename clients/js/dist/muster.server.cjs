@@ -652,6 +652,25 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	unpinMessage(room, offset, options) {
+		return this.call({
+			method: "DELETE",
+			path: "/v1/rooms/{room}/messages/{offset}/pin",
+			args: [room, offset],
+			asUser: true,
+			queryId: true
+		}, void 0, options);
+	}
+	pinMessage(room, offset, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/messages/{offset}/pin",
+			args: [room, offset],
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
 	react(room, offset, request, options) {
 		return this.call({
 			method: "POST",
@@ -669,6 +688,15 @@ var Operations = class {
 			args: [room, offset],
 			asUser: true
 		}, void 0, options);
+	}
+	pins(room, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/pins",
+			args: [room],
+			query: ["skip"],
+			asUser: true
+		}, request, options);
 	}
 	quitRoom(room, options) {
 		return this.call({

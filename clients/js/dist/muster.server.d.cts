@@ -212,10 +212,16 @@ declare abstract class Operations {
     edit(room: string, offset: number, request: EditRequest, options?: CallOptions): Promise<SendReply>;
     /** Append text to a streamed message. */
     append(room: string, offset: number, request?: AppendRequest, options?: CallOptions): Promise<AppendReply>;
+    /** Unpin a message. Unpinning a message that is not pinned changes nothing. */
+    unpinMessage(room: string, offset: number, options?: CallOptions): Promise<void>;
+    /** Pin a message. Pinning a message that is already pinned changes nothing. */
+    pinMessage(room: string, offset: number, request?: PinMessageRequest, options?: CallOptions): Promise<void>;
     /** Add or remove a reaction. */
     react(room: string, offset: number, request: ReactRequest, options?: CallOptions): Promise<Reacted>;
     /** List a message's receipts. */
     receipts(room: string, offset: number, options?: CallOptions): Promise<ReceiptsReply>;
+    /** List a room's pinned messages. Returns the messages with their current content, most recently pinned first. */
+    pins(room: string, request?: PinsRequest, options?: CallOptions): Promise<PinsReply>;
     /** Quit a room as a user. The room's log records that the user left, not that they were removed. */
     quitRoom(room: string, options?: CallOptions): Promise<void>;
     /** Mark a room as read for a user. */
@@ -1666,6 +1672,26 @@ export interface OwnSeat {
     /** The lobby's room ID. */
     room: string;
 }
+/** PinMessageRequest holds the parameters of PinMessage. */
+export interface PinMessageRequest {
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
+}
+/** PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB. */
+export interface PinsReply {
+    /** The messages with their current content, most recently pinned first. */
+    messages?: RoomMessage[];
+    /** The value of `skip` for the next page. Absent on the last page. */
+    next?: number;
+}
+/** PinsRequest holds the parameters of Pins. */
+export interface PinsRequest {
+    /** The number of pinned messages to skip. To get the next page, pass the previous reply's next. */
+    skip?: number;
+}
 export interface Presence {
     /** The activity of the user's highest-priority claim that has one. */
     activity?: unknown;
@@ -2079,6 +2105,11 @@ export interface RoomMessage {
     offset: number;
     /** True while a streamed message can still receive text. */
     open?: boolean;
+    /**
+     * True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has
+     * no `from` if your backend made the change, or if a pinned message was deleted, erased or expired.
+     */
+    pins_changed?: boolean;
     /** The plain text that represents the message in conversation lists. */
     preview?: string;
     /** Set on a reaction event: the messages whose reactions changed, with their current reactions. */

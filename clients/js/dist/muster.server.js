@@ -804,6 +804,27 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	/** Unpin a message. Unpinning a message that is not pinned changes nothing. */
+	unpinMessage(room, offset, options) {
+		return this.call({
+			method: "DELETE",
+			path: "/v1/rooms/{room}/messages/{offset}/pin",
+			args: [room, offset],
+			asUser: true,
+			queryId: true
+		}, void 0, options);
+	}
+	/** Pin a message. Pinning a message that is already pinned changes nothing. */
+	pinMessage(room, offset, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/messages/{offset}/pin",
+			args: [room, offset],
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
 	/** Add or remove a reaction. */
 	react(room, offset, request, options) {
 		return this.call({
@@ -823,6 +844,16 @@ var Operations = class {
 			args: [room, offset],
 			asUser: true
 		}, void 0, options);
+	}
+	/** List a room's pinned messages. Returns the messages with their current content, most recently pinned first. */
+	pins(room, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/pins",
+			args: [room],
+			query: ["skip"],
+			asUser: true
+		}, request, options);
 	}
 	/** Quit a room as a user. The room's log records that the user left, not that they were removed. */
 	quitRoom(room, options) {

@@ -78,6 +78,9 @@ export interface Command {
   "queue.claim"?: QueueClaim;
   "queue.commit"?: QueueCommit;
   "queue.release"?: QueueRelease;
+  pin?: Pin;
+  unpin?: Unpin;
+  pins?: Pins;
 }
 
 /** Reply is a frame from the server: the reply to a command, a push, or, when empty, the server's ping. */
@@ -148,6 +151,9 @@ export interface Reply {
   "queue.claim"?: QueueClaimReply;
   "queue.commit"?: QueueCommitReply;
   "queue.release"?: Empty;
+  pin?: Empty;
+  unpin?: Empty;
+  pins?: PinsReply;
 }
 
 /** Empty is the reply to a command that returns no data. */
@@ -1330,6 +1336,48 @@ export interface Reaction {
   mine?: boolean;
 }
 
+/** Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing. */
+export interface Pin {
+  /** The room ID. For a direct room, you can set `user` instead. */
+  room?: string;
+  /** The offset of the message to pin. */
+  offset: number;
+  /** Use the direct room with this user, instead of naming a `room`. */
+  user?: string;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
+}
+
+/** Unpin unpins a message. It requires the same role as `pin`. Unpinning a message that is not pinned changes nothing. */
+export interface Unpin {
+  /** The room ID. For a direct room, you can set `user` instead. */
+  room?: string;
+  /** The offset of the message to unpin. */
+  offset: number;
+  /** Use the direct room with this user, instead of naming a `room`. */
+  user?: string;
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+  client_id?: string;
+}
+
+/** Pins lists a room's pinned messages for a member. It leaves out messages that `history` hides from them. */
+export interface Pins {
+  /** The room ID. For a direct room, you can set `user` instead. */
+  room?: string;
+  /** The number of pinned messages to skip. To get the next page, pass the previous reply's `next`. */
+  skip?: number;
+  /** Use the direct room with this user, instead of naming a `room`. */
+  user?: string;
+}
+
+/** PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB. */
+export interface PinsReply {
+  /** The messages with their current content, most recently pinned first. */
+  messages?: RoomMessage[];
+  /** The value of `skip` for the next page. Absent on the last page. */
+  next?: number;
+}
+
 /** Receipts lists the members who have received or read a message. Members who hide their receipts from this user are left out. */
 export interface Receipts {
   /** The room ID. For a direct room, you can set `user` instead. */
@@ -1654,6 +1702,8 @@ export interface RoomMessage {
   lobby?: Lobby;
   /** In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats must then fetch a new snapshot. */
   erased?: boolean;
+  /** True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no `from` if your backend made the change, or if a pinned message was deleted, erased or expired. */
+  pins_changed?: boolean;
 }
 
 /** RoomChange describes an update to a room, in the format of the `room.set` command. */

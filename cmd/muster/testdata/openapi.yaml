@@ -2301,6 +2301,19 @@ components:
         - room
         - group
       type: object
+    muster.v1.PinsReply:
+      additionalProperties: true
+      description: PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB.
+      properties:
+        messages:
+          description: The messages with their current content, most recently pinned first.
+          items:
+            $ref: "#/components/schemas/muster.v1.RoomMessage"
+          type: array
+        next:
+          description: The value of `skip` for the next page. Absent on the last page.
+          type: integer
+      type: object
     muster.v1.QueueClaimReply:
       additionalProperties: true
       description: QueueClaimReply holds the tickets leased to your matchmaker.
@@ -2499,6 +2512,9 @@ components:
           type: integer
         open:
           description: True while a streamed message can still receive text.
+          type: boolean
+        pins_changed:
+          description: "True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no `from` if your backend made the change, or if a pinned message was deleted, erased or expired."
           type: boolean
         preview:
           description: The plain text that represents the message in conversation lists.
@@ -7412,6 +7428,153 @@ paths:
       summary: Append text to a streamed message
       tags:
         - persistent rooms
+  /v1/rooms/{room}/messages/{offset}/pin:
+    delete:
+      description: Unpinning a message that is not pinned changes nothing.
+      operationId: unpin-message
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: The message's offset in the room's log.
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: The message's offset in the room's log.
+            format: int64
+            minimum: 1
+            type: integer
+        - description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+          explode: false
+          in: query
+          name: client_id
+          schema:
+            description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Unpin a message
+      tags:
+        - persistent rooms
+    post:
+      description: Pinning a message that is already pinned changes nothing.
+      operationId: pin-message
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: The message's offset in the room's log.
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: The message's offset in the room's log.
+            format: int64
+            minimum: 1
+            type: integer
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing.
+              properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+              type: object
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Pin a message
+      tags:
+        - persistent rooms
   /v1/rooms/{room}/messages/{offset}/reactions:
     post:
       operationId: react
@@ -7558,6 +7721,71 @@ paths:
       security:
         - key: []
       summary: List a message's receipts
+      tags:
+        - persistent rooms
+  /v1/rooms/{room}/pins:
+    get:
+      description: Returns the messages with their current content, most recently pinned first.
+      operationId: pins
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: The number of pinned messages to skip. To get the next page, pass the previous reply's next.
+          explode: false
+          in: query
+          name: skip
+          schema:
+            description: The number of pinned messages to skip. To get the next page, pass the previous reply's next.
+            format: int32
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.PinsReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: List a room's pinned messages
       tags:
         - persistent rooms
   /v1/rooms/{room}/quit:

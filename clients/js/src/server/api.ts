@@ -391,6 +391,16 @@ export abstract class Operations {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/append", args: [room, offset], body: true, asUser: true }, request, options);
   }
 
+  /** Unpin a message. Unpinning a message that is not pinned changes nothing. */
+  unpinMessage(room: string, offset: number, options?: CallOptions): Promise<void> {
+    return this.call({ method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}/pin", args: [room, offset], asUser: true, queryId: true }, undefined, options);
+  }
+
+  /** Pin a message. Pinning a message that is already pinned changes nothing. */
+  pinMessage(room: string, offset: number, request?: PinMessageRequest, options?: CallOptions): Promise<void> {
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/pin", args: [room, offset], body: true, id: true, asUser: true }, request, options);
+  }
+
   /** Add or remove a reaction. */
   react(room: string, offset: number, request: ReactRequest, options?: CallOptions): Promise<Reacted> {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/reactions", args: [room, offset], body: true, id: true, asUser: true }, request, options);
@@ -399,6 +409,11 @@ export abstract class Operations {
   /** List a message's receipts. */
   receipts(room: string, offset: number, options?: CallOptions): Promise<ReceiptsReply> {
     return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/receipts", args: [room, offset], asUser: true }, undefined, options);
+  }
+
+  /** List a room's pinned messages. Returns the messages with their current content, most recently pinned first. */
+  pins(room: string, request?: PinsRequest, options?: CallOptions): Promise<PinsReply> {
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/pins", args: [room], query: ["skip"], asUser: true }, request, options);
   }
 
   /** Quit a room as a user. The room's log records that the user left, not that they were removed. */
@@ -2022,6 +2037,29 @@ export interface OwnSeat {
   room: string;
 }
 
+/** PinMessageRequest holds the parameters of PinMessage. */
+export interface PinMessageRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
+}
+
+/** PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB. */
+export interface PinsReply {
+  /** The messages with their current content, most recently pinned first. */
+  messages?: RoomMessage[];
+  /** The value of `skip` for the next page. Absent on the last page. */
+  next?: number;
+}
+
+/** PinsRequest holds the parameters of Pins. */
+export interface PinsRequest {
+  /** The number of pinned messages to skip. To get the next page, pass the previous reply's next. */
+  skip?: number;
+}
+
 export interface Presence {
   /** The activity of the user's highest-priority claim that has one. */
   activity?: unknown;
@@ -2467,6 +2505,11 @@ export interface RoomMessage {
   offset: number;
   /** True while a streamed message can still receive text. */
   open?: boolean;
+  /**
+   * True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has
+   * no `from` if your backend made the change, or if a pinned message was deleted, erased or expired.
+   */
+  pins_changed?: boolean;
   /** The plain text that represents the message in conversation lists. */
   preview?: string;
   /** Set on a reaction event: the messages whose reactions changed, with their current reactions. */

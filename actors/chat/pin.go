@@ -1,0 +1,177 @@
+package chat
+
+import (
+	"slices"
+
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Pins are stored in the head. A release without pins preserves them there and deletes them with the room, but does not
+// unpin a message that it removes. A stored pin therefore counts only if its message still exists.
+//
+// In a direct room, a blocked user's changes must neither reach the peer nor reveal the block. Their pin is private to
+// them, and their unpin leaves a pin that is private to the peer. The limit applies to the shared pins plus the
+// caller's own, so a blocked user cannot use up the peer's.
+
+func init() {
+	Register((*wire.Command).GetPin, Command[*wire.Pin]{
+		Access: Members, Rules: []Rule{canChangePins, CanSend}, Handle: handlePin,
+	})
+	Register((*wire.Command).GetUnpin, Command[*wire.Unpin]{
+		Access: Members, Rules: []Rule{canChangePins}, Handle: handleUnpin,
+	})
+	Register((*wire.Command).GetPins, Command[*wire.Pins]{Access: Members, Handle: handlePins})
+	messageCleanups = append(messageCleanups, unpinRemoved)
+}
+
+// canChangePins is the Rule that the caller is a moderator, unless the room is a direct room, which has none.
+func canChangePins(s *Step, me *schema.Member) kernel.Reply {
+	if !s.room.isDirect() && !s.HasRole(me, schema.Moderator) {
+		return kernel.Reject(core.Denied, "only moderators can pin and unpin messages")
+	}
+	return kernel.Reply{}
+}
+
+// handlePin puts a message at the front of the pins, unless it is already pinned.
+func handlePin(s *Step, me *schema.Member, m *wire.Pin) kernel.Reply {
+	done := kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Pin{Pin: &wire.Empty{}}}}
+	target := readPinnable(s.reader(me), m.Offset)
+	blocked, known := s.isBlocked(me)
+	switch {
+	case target == nil:
+		return rejectNoMessage("pin.offset")
+	case findPin(s.head.Pins, me, m.Offset) >= 0:
+		return done
+	case !known:
+		s.Out.Wait = true
+		return kernel.Reply{}
+	}
+	pins := s.livePins()
+	if countPins(pins, me) >= limits.Pins {
+		return kernel.Reject(core.Limit, "a room can have at most %d pinned messages", limits.Pins)
+	}
+	pin := &schema.Pin{Offset: m.Offset}
+	if s.In.User != "" && (blocked || target.OnlyFor != "") {
+		pin.OnlyFor = s.memberNumber(s.In.User)
+	} else { // a shared pin replaces private ones
+		pins = deletePins(pins, m.Offset)
+	}
+	s.head.Pins = slices.Insert(pins, 0, pin)
+	s.logPinChange(me, pin.OnlyFor != 0)
+	return done
+}
+
+// handleUnpin removes a pin. A pin that the caller cannot see stays, and the reply does not reveal it.
+func handleUnpin(s *Step, me *schema.Member, m *wire.Unpin) kernel.Reply {
+	done := kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Unpin{Unpin: &wire.Empty{}}}}
+	i := findPin(s.head.Pins, me, m.Offset)
+	if i < 0 || readPinnable(s.reader(me), m.Offset) == nil {
+		return done
+	}
+	blocked, known := s.isBlocked(me)
+	if !known {
+		s.Out.Wait = true
+		return kernel.Reply{}
+	}
+	pin := s.head.Pins[i]
+	if blocked && pin.OnlyFor == 0 {
+		pin.OnlyFor = s.memberNumber(me.Peer)
+	} else {
+		s.head.Pins = slices.Delete(s.head.Pins, i, i+1)
+	}
+	s.logPinChange(me, pin.OnlyFor != 0)
+	return done
+}
+
+// handlePins returns a page of the pinned messages that the caller can see.
+func handlePins(s *Step, me *schema.Member, m *wire.Pins) kernel.Reply {
+	reader, page := s.reader(me), &wire.PinsReply{}
+	position, bytes := uint32(0), 0
+	for _, pin := range s.head.Pins {
+		e := readPinnable(reader, pin.Offset)
+		if e == nil || !seesPin(me, pin) {
+			continue
+		}
+		if bytes >= limits.HistoryBytes {
+			page.Next = position
+			break
+		}
+		if position++; position > m.Skip {
+			message := reader.Present(e)
+			page.Messages, bytes = append(page.Messages, message), bytes+history.Weight(message)
+		}
+	}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Pins{Pins: page}}}
+}
+
+// unpinRemoved unpins a message that is deleted, erased or expired.
+func unpinRemoved(s *Step, e *schema.Entry) {
+	before := len(s.head.Pins)
+	if s.head.Pins = deletePins(s.head.Pins, e.Message.Offset); len(s.head.Pins) == before {
+		return
+	}
+	if s.WriteHead(); e.OnlyFor == "" { // the peer must not notice a hidden message
+		s.notice().PinsChanged = true
+	}
+}
+
+// logPinChange stores the head and notifies the members, or only the caller if the change is private.
+func (s *Step) logPinChange(me *schema.Member, private bool) {
+	if entry := (&wire.RoomMessage{PinsChanged: true}); private {
+		s.appendHidden(entry, me)
+	} else {
+		s.appendAsCaller(entry, me)
+	}
+}
+
+// livePins returns a copy of the pins, without those whose message is gone or that are private to an erased user.
+func (s *Step) livePins() []*schema.Pin {
+	reader := history.Reader{Rows: s.Rows, Role: schema.Backend}
+	members := []uint32{0} // the values of OnlyFor that somebody sees
+	if s.room.isDirect() {
+		schema.EachMember(s.Rows, "", func(_ string, m *schema.Member) bool {
+			members = append(members, m.Number)
+			return true
+		})
+	}
+	return slices.DeleteFunc(slices.Clone(s.head.Pins), func(pin *schema.Pin) bool {
+		return !slices.Contains(members, pin.OnlyFor) || readPinnable(reader, pin.Offset) == nil
+	})
+}
+
+// readPinnable returns a message that is not deleted and that history shows to the reader, or nil.
+func readPinnable(reader history.Reader, offset uint64) *schema.Entry {
+	if e := reader.Message(offset); e != nil && !e.Message.Deleted && offset >= reader.Floor {
+		return e
+	}
+	return nil
+}
+
+// seesPin reports whether a pin is shared, or private to the given member.
+func seesPin(me *schema.Member, pin *schema.Pin) bool {
+	return pin.OnlyFor == 0 || pin.OnlyFor == me.Number
+}
+
+// findPin returns the index of the pin that a member sees for a message, or -1.
+func findPin(pins []*schema.Pin, me *schema.Member, offset uint64) int {
+	return slices.IndexFunc(pins, func(pin *schema.Pin) bool { return pin.Offset == offset && seesPin(me, pin) })
+}
+
+// countPins returns the number of pins that count towards a member's limit.
+func countPins(pins []*schema.Pin, me *schema.Member) (n int) {
+	for _, pin := range pins {
+		if seesPin(me, pin) {
+			n++
+		}
+	}
+	return n
+}
+
+// deletePins deletes a message's shared and private pins.
+func deletePins(pins []*schema.Pin, offset uint64) []*schema.Pin {
+	return slices.DeleteFunc(pins, func(pin *schema.Pin) bool { return pin.Offset == offset })
+}
