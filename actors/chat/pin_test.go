@@ -203,7 +203,9 @@ func TestPinsOfABlockedUser(t *testing.T) {
 func TestBlockedUserHasTheirOwnPinLimit(t *testing.T) {
 	w, blockAnn := directRoom(t)
 	blockAnn(true)
-	w.pinNewMessages("ann", limits.Pins)
+	for range limits.Pins {
+		w.do("ann", pinCommand(w.sendMessage("bob")))
+	}
 	w.do("ann", pinCommand(w.sendMessage("ann")), tooManyPins)
 	w.pinNewMessages("bob", 1)
 	w.erase("ann")
