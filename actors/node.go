@@ -90,7 +90,8 @@ func New(cfg Config) (_ *Node, err error) {
 	cfg.ExpandEvent = chathost.ExpandEvent
 
 	stats := &n.stats
-	userConfig := &presencehost.Config{Presence: rules, Names: presence.NewNames(&sync.Mutex{}), Stats: &stats.UserStats,
+	userConfig := &presencehost.Config{Presence: rules, Names: presence.NewNames(&sync.Mutex{}),
+		Stats:  &stats.UserStats,
 		Linger: cmp.Or(cfg.Linger, 10*time.Second), Graph: cfg.Graph, Audit: cfg.Audit}
 	roomConfig := &occupancyhost.Config{
 		Room: cfg.Room, Channels: cfg.Channels, Webhooks: cfg.ChannelWebhooks, Active: &stats.Rooms}
@@ -104,7 +105,8 @@ func New(cfg Config) (_ *Node, err error) {
 		users := presencehost.New(s, userConfig)
 		rooms := occupancyhost.New(s, roomConfig, users)
 		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms,
-			Chat: chathost.New(s, chatConfig, rooms), Directory: directoryhost.New(s, cfg.RoomDefaults, &stats.ListStats)})
+			Chat:      chathost.New(s, chatConfig, rooms),
+			Directory: directoryhost.New(s, cfg.RoomDefaults, &stats.ListStats)})
 		conversationshost.Register(s, users, rooms)
 		notifyhost.Register(s, users, cfg.Push, n.pushReady)
 		matchhost.Register(s, matchConfig, users)

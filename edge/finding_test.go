@@ -350,7 +350,7 @@ func TestRowWithoutLobbyIsCounted(t *testing.T) {
 			t.Error("a sound row is counted")
 		}
 		shard := link.ShardOf(app, link.KindRoom, "game:a")
-		head := row.OwnKey(core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: "game:a"}}, core.Row{})
+		head := row.DurableKey(core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: "game:a"}}, core.Row{})
 		c.cores[0].rows.shards[shard].Write(row.Write{Key: head})
 		c.move(shard, c.other(shard))
 		time.Sleep(2 * time.Second)

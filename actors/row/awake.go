@@ -5,7 +5,7 @@ import (
 	"muster/actors/row/internal/codec"
 )
 
-// Awake enters a lobby in the index of those that have to be in memory, or takes it out.
+// Awake adds a lobby to the index of those that must be in memory, or removes it.
 func Awake(k core.Key, awake bool) Write {
 	if !awake {
 		return Delete(userKey(kindAwake, k))
@@ -13,10 +13,10 @@ func Awake(k core.Key, awake bool) Write {
 	return Put(userKey(kindAwake, k), codec.Empty())
 }
 
-// AllAwake is the range of that index.
+// AllAwake returns the range of that index.
 func AllAwake() Range { return withPrefix([]byte{kindAwake}) }
 
-// ParseAwake takes the key of one of its rows apart.
+// ParseAwake parses the key of one of its rows.
 func ParseAwake(key []byte) (core.Key, error) {
 	p := codec.Parser{Rest: key}
 	p.Expect(kindAwake)

@@ -9,16 +9,16 @@ import (
 
 const channelKind = "channel"
 
-// Channel is the owner of a channel's rows.
+// Channel returns the owner of a channel's rows.
 func Channel(room core.Key) core.Actor { return core.Actor{Kind: channelKind, Key: room} }
 
-// AllChannels is the range of the rows of all channels.
-func AllChannels() Range { return withPrefix(codec.AppendID([]byte{kindOwn}, channelKind)) }
+// AllChannels returns the range of the rows of all channels.
+func AllChannels() Range { return withPrefix(codec.AppendID([]byte{kindDurable}, channelKind)) }
 
-// ParseChannel takes a key of that range apart.
+// ParseChannel parses a key in AllChannels.
 func ParseChannel(key []byte) (room core.Key, at core.Row, err error) {
 	p := codec.Parser{Rest: key}
-	p.Expect(kindOwn)
+	p.Expect(kindDurable)
 	p.ID()
 	room = p.Key()
 	at.Kind = p.Byte()

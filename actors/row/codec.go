@@ -5,14 +5,14 @@ import "muster/actors/row/internal/codec"
 // Version is the newest record version that this build writes. It reads all earlier ones too.
 const Version = codec.Latest
 
-// Oldest is the oldest that this build can write: that of the minor version before.
+// Oldest is the oldest record version that this build can write: that of the previous minor version.
 const Oldest = 1
 
-// Reads makes this process read versions up to one that no build has yet, as if it were that build: for tests of rolling
-// upgrades, before anything else runs.
+// Reads makes this process accept record versions up to a future one, for tests of rolling upgrades. Call it before
+// anything else runs.
 func Reads(version uint8) { codec.Newest = version }
 
-// Stamp says in the values that they are of a version that this process writes.
+// Stamp sets the version byte of each value to the record version that is being written.
 func Stamp(writes []Write, written uint8) {
 	if written == codec.Base {
 		return
@@ -24,7 +24,8 @@ func Stamp(writes []Write, written uint8) {
 	}
 }
 
-// Write is one change of a shard's rows. End not nil: delete all keys in [Key, End); Value nil: delete Key; else put.
+// Write is one change of a shard's rows. With End it deletes all keys in [Key, End). Without Value it deletes Key.
+// Otherwise it sets Key.
 type Write struct{ Key, End, Value []byte }
 
 // Put returns a write that sets a row.

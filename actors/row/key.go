@@ -24,7 +24,7 @@ const (
 	kindCounters   = 'm'
 	kindExpiry     = 'x'
 	kindNamesTold  = 'n'
-	kindOwn        = 'r'
+	kindDurable    = 'r'
 	kindAwake      = 'y'
 
 	ofProfile = 0 // of the kinds of rows of a user; the others: see kinds
@@ -33,7 +33,7 @@ const (
 // Range is the keys in [From, To).
 type Range struct{ From, To []byte }
 
-// withPrefix is the range of all keys that begin with prefix.
+// withPrefix returns the range of all keys that begin with prefix.
 func withPrefix(prefix []byte) Range {
 	to := append([]byte(nil), prefix...)
 	for i := len(to) - 1; i >= 0; i-- {
@@ -52,35 +52,35 @@ func userKey(kind byte, k core.Key) []byte {
 // UserRow returns the key of a user's row with a letter, or the prefix of such rows.
 func UserRow(k core.Key, sub byte) []byte { return append(userKey(kindUser, k), sub) }
 
-// User is the range of all rows of a user.
+// User returns the range of all rows of a user.
 func User(k core.Key) Range { return withPrefix(userKey(kindUser, k)) }
 
-// AllButProfile is the range of all rows of a user but its profile.
+// AllButProfile returns the range of all rows of a user but its profile.
 func AllButProfile(k core.Key) Range {
 	r := User(k)
 	return Range{append(r.From, ofProfile+1), r.To}
 }
 
-// ProfileKey is the key of a user's profile.
+// ProfileKey returns the key of a user's profile.
 func ProfileKey(k core.Key) []byte { return UserRow(k, ofProfile) }
 
-// OnlineKey is the key of a user's row in the online index.
+// OnlineKey returns the key of a user's row in the online index.
 func OnlineKey(k core.Key) []byte { return userKey(kindOnline, k) }
 
-// AllOnline is the range of the online index.
+// AllOnline returns the range of the online index.
 func AllOnline() Range { return withPrefix([]byte{kindOnline}) }
 
-// Hour is the hour of the time inside a client id, since 1970.
+// Hour returns the hour of the time inside a client ID, since 1970.
 func Hour(id [16]byte) uint64 {
 	return HourOf(IDTime(id))
 }
 
-// IDTime is the time inside a client id: the first 48 bits of a UUIDv7 or ULID, Unix ms.
+// IDTime is the time inside a client ID: the first 48 bits of a UUIDv7 or ULID, Unix ms.
 func IDTime(id [16]byte) time.Time {
 	return time.UnixMilli(int64(binary.BigEndian.Uint64(id[:8]) >> 16)).UTC()
 }
 
-// ofKind stands before the kind of what is no user: no id is so long.
+// ofKind precedes the kind of an actor other than a user. No ID is that long.
 const ofKind = 0xff
 
 func dedupePrefix(hour uint64, a core.Actor) []byte {
@@ -94,86 +94,88 @@ func actorOf(b []byte, a core.Actor) []byte {
 	return codec.AppendID(codec.AppendID(b, a.App), a.User)
 }
 
-// DedupeKey is the key that says which offset a sender's client id got, such as in a user's outbox.
+// DedupeKey returns the key of the row that records what a sender's client ID was used for.
 func DedupeKey(a core.Actor, sender string, id [16]byte) []byte {
 	return append(codec.AppendID(dedupePrefix(Hour(id), a), sender), id[:]...)
 }
 
-// SenderIDs is the range of the ids of one hour that a sender used with an actor.
+// SenderIDs returns the range of the ids of one hour that a sender used with an actor.
 func SenderIDs(hour uint64, a core.Actor, sender string) Range {
 	return withPrefix(codec.AppendID(dedupePrefix(hour, a), sender))
 }
 
-// StreamIDs is the range of all ids of one hour that were used with an actor.
+// StreamIDs returns the range of all ids of one hour that were used with an actor.
 func StreamIDs(hour uint64, a core.Actor) Range { return withPrefix(dedupePrefix(hour, a)) }
 
-// IDsBefore is the range of all dedupe rows of the hours before one.
+// IDsBefore returns the range of all dedupe rows of the hours before one.
 func IDsBefore(hour uint64) Range {
 	return Range{[]byte{kindDedupe}, codec.AppendNumber([]byte{kindDedupe}, hour)}
 }
 
-// TransferKey is the key of an outgoing transfer.
+// TransferKey returns the key of an outgoing transfer.
 func TransferKey(seq uint64) []byte { return codec.AppendNumber([]byte{kindTransfer}, seq) }
 
-// Transfers is the range of all outgoing transfers.
+// Transfers returns the range of all outgoing transfers.
 func Transfers() Range { return withPrefix([]byte{kindTransfer}) }
 
-// TakenKey is the key that says that a transfer has been taken.
+// TakenKey returns the key of the row which records that a transfer was applied.
 func TakenKey(source uint32, generation, seq uint64) []byte {
-	return codec.AppendNumber(codec.AppendNumber(codec.AppendNumber([]byte{kindTaken}, uint64(source)), generation), seq)
+	return codec.AppendNumber(codec.AppendNumber(codec.AppendNumber([]byte{kindTaken}, uint64(source)), generation),
+		seq)
 }
 
-// TakenBelow is the range of the transfers taken from a source, of an earlier generation or before a seq of this one.
+// TakenBelow returns the range of the transfers taken from a source, of an earlier generation or before a seq of this
+// one.
 func TakenBelow(source uint32, generation, seq uint64) Range {
 	return Range{codec.AppendNumber([]byte{kindTaken}, uint64(source)), TakenKey(source, generation, seq)}
 }
 
-// FloorKey is the key of the first transfer of a source that may still come.
+// FloorKey returns the key of the first transfer of a source that may still come.
 func FloorKey(source uint32) []byte { return codec.AppendNumber([]byte{kindFloor}, uint64(source)) }
 
-// Floors is the range of all floors.
+// Floors returns the range of all floors.
 func Floors() Range { return withPrefix([]byte{kindFloor}) }
 
-// EventKey is the key of an event.
+// EventKey returns the key of an event.
 func EventKey(seq uint64) []byte { return codec.AppendNumber([]byte{kindEvent}, seq) }
 
-// EventsFrom is the range of the events from a seq on.
+// EventsFrom returns the range of the events from a seq on.
 func EventsFrom(seq uint64) Range { return Range{EventKey(seq), []byte{kindEvent + 1}} }
 
-// DeadLetterKey is the key of an event that the webhook refused for good.
+// DeadLetterKey returns the key of an event that the webhook refused for good.
 func DeadLetterKey(seq uint64) []byte { return codec.AppendNumber([]byte{kindDeadLetter}, seq) }
 
-// DeadLettersFrom is the range of the dead letters from a seq on.
+// DeadLettersFrom returns the range of the dead letters from a seq on.
 func DeadLettersFrom(seq uint64) Range { return Range{DeadLetterKey(seq), []byte{kindDeadLetter + 1}} }
 
-// CursorKey is the key of the webhook's cursor.
+// CursorKey returns the key of the webhook's cursor.
 func CursorKey() []byte { return []byte{kindCursor} }
 
-// CountersKey is the key of the shard's counters.
+// CountersKey returns the key of the shard's counters.
 func CountersKey() []byte { return []byte{kindCounters} }
 
-// ExpiryKey is the key that says that something of an actor ends at a time, Unix ms.
+// ExpiryKey returns the key of the row that wakes an actor at a time, in Unix ms.
 func ExpiryKey(at int64, a core.Actor) []byte {
 	return actorOf(codec.AppendNumber([]byte{kindExpiry}, uint64(max(at, 0))), a)
 }
 
-// Expiry says that something of an actor ends at a time, Unix ms.
+// Expiry returns the write that adds that row to the expiry index.
 func Expiry(at int64, a core.Actor) Write { return Put(ExpiryKey(at, a), codec.Empty()) }
 
-// ExpiredBy is the range of what ends at or before a time, Unix ms.
+// ExpiredBy returns the range of the expiry rows that are due at a time, in Unix ms.
 func ExpiredBy(at int64) Range {
 	return Range{[]byte{kindExpiry}, codec.AppendNumber([]byte{kindExpiry}, uint64(max(at, 0)+1))}
 }
 
-// ReadUncommitted reports that a row may be asked for by its key before it is committed.
+// ReadUncommitted reports whether reads of a row must see its proposed value before the commit.
 func ReadUncommitted(key []byte) bool {
-	return len(key) > 0 && (key[0] == kindDedupe || key[0] == kindTaken || key[0] == kindOwn || key[0] == kindVAPID)
+	return len(key) > 0 && (key[0] == kindDedupe || key[0] == kindTaken || key[0] == kindDurable || key[0] == kindVAPID)
 }
 
 // Window is how long a dedupe row is kept, at least, from the hour in its id.
 const Window = 25 * time.Hour
 
-// HourOf is the hour of a time, since 1970.
+// HourOf returns the hour of a time, since 1970.
 func HourOf(t time.Time) uint64 {
 	return uint64(max(t.UnixMilli(), 0)) / uint64(time.Hour.Milliseconds())
 }
@@ -188,7 +190,7 @@ func NamesToldKey() []byte { return []byte{kindNamesTold} }
 // NamesTold returns that row.
 func NamesTold() Write { return Put(NamesToldKey(), codec.Empty()) }
 
-// Users is the range of the rows of an application's users, after one of them.
+// Users returns the range of the rows of an application's users, after one of them.
 func Users(app, after string) Range {
 	r := withPrefix(codec.AppendID([]byte{kindUser}, app))
 	if after != "" {
@@ -197,7 +199,7 @@ func Users(app, after string) Range {
 	return r
 }
 
-// names are those of the kinds of a shard's rows. The recovery record is of package persistence.
+// names has the name of each kind of a shard's rows. Package persistence writes the recovery record.
 var names = map[byte]string{
 	0:              "recovery record",
 	kindOnline:     "online index",
@@ -214,7 +216,7 @@ var names = map[byte]string{
 	kindCounters:   "counters",
 	kindExpiry:     "expiry",
 	kindNamesTold:  "names told",
-	kindOwn:        "lasting room",
+	kindDurable:    "lasting room",
 }
 
 // Name returns the name of a row's kind. userrow.Name also knows the kinds of a user's rows.

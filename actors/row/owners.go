@@ -5,10 +5,10 @@ import (
 	"muster/actors/row/internal/codec"
 )
 
-// AllUsers is the range of the rows of all users.
+// AllUsers returns the range of the rows of all users.
 func AllUsers() Range { return withPrefix([]byte{kindUser}) }
 
-// UsersOfApp is the range of the rows of an app's users.
+// UsersOfApp returns the range of the rows of an app's users.
 func UsersOfApp(app string) Range { return withPrefix(codec.AppendID([]byte{kindUser}, app)) }
 
 // ParseUserApp returns the app of a key in AllUsers.
@@ -20,21 +20,21 @@ func ParseUserApp(key []byte) (string, error) {
 	return app, p.End("a user", key)
 }
 
-// OwnOfKind is the range of the rows of all durable actors of a kind.
-func OwnOfKind(kind string) Range { return withPrefix(codec.AppendID([]byte{kindOwn}, kind)) }
+// DurableOfKind returns the range of the rows of all durable actors of a kind.
+func DurableOfKind(kind string) Range { return withPrefix(codec.AppendID([]byte{kindDurable}, kind)) }
 
-// OwnOfApp is the range of the rows of an app's durable actors of a kind.
-func OwnOfApp(kind, app string) Range {
-	return withPrefix(codec.AppendID(codec.AppendID([]byte{kindOwn}, kind), app))
+// DurableOfApp returns the range of the rows of an app's durable actors of a kind.
+func DurableOfApp(kind, app string) Range {
+	return withPrefix(codec.AppendID(codec.AppendID([]byte{kindDurable}, kind), app))
 }
 
-// OwnOfActor is the range of the rows of one durable actor, except for its idempotency keys.
-func OwnOfActor(a core.Actor) Range { return withPrefix(ownPrefix(a)) }
+// DurableOfActor returns the range of the rows of one durable actor, except for its idempotency keys.
+func DurableOfActor(a core.Actor) Range { return withPrefix(durablePrefix(a)) }
 
-// ParseOwner returns the actor that a key in OwnOfKind belongs to.
+// ParseOwner returns the actor that a key in DurableOfKind belongs to.
 func ParseOwner(key []byte) (a core.Actor, err error) {
 	p := codec.Parser{Rest: key}
-	p.Expect(kindOwn)
+	p.Expect(kindDurable)
 	a.Kind = p.ID()
 	a.Key = p.Key()
 	p.Byte() // the kind of row

@@ -5,7 +5,7 @@ import (
 	"muster/actors/row/internal/codec"
 )
 
-// ParseOnline takes the key of a row of the online index apart.
+// ParseOnline parses the key of a row of the online index.
 func ParseOnline(key []byte) (core.Key, error) {
 	p := codec.Parser{Rest: key}
 	p.Expect(kindOnline)
@@ -13,7 +13,7 @@ func ParseOnline(key []byte) (core.Key, error) {
 	return k, p.End("an online user", key)
 }
 
-// ParseSeq takes the key of a transfer, an event or a dead letter apart.
+// ParseSeq parses the key of a transfer, an event or a dead letter.
 func ParseSeq(key []byte) (uint64, error) {
 	p := codec.Parser{Rest: key}
 	k := p.Byte()
@@ -22,7 +22,7 @@ func ParseSeq(key []byte) (uint64, error) {
 	return n, p.End("a numbered row", key)
 }
 
-// ParseFloor takes the key of a floor apart.
+// ParseFloor parses the key of a floor.
 func ParseFloor(key []byte) (uint32, error) {
 	p := codec.Parser{Rest: key}
 	p.Expect(kindFloor)
@@ -31,7 +31,7 @@ func ParseFloor(key []byte) (uint32, error) {
 	return uint32(n), p.End("a floor", key)
 }
 
-// ParseExpiry takes the key of an expiry row apart.
+// ParseExpiry parses the key of an expiry row.
 func ParseExpiry(key []byte) (at int64, a core.Actor, err error) {
 	p := codec.Parser{Rest: key}
 	p.Expect(kindExpiry)
@@ -50,7 +50,7 @@ func parseActor(p *codec.Parser) (a core.Actor) {
 	return a
 }
 
-// ParseID takes the client id from the key of a dedupe row.
+// ParseID takes the client ID from the key of a dedupe row.
 func ParseID(key []byte) (id [16]byte, err error) {
 	p := codec.Parser{Rest: key}
 	p.Expect(kindDedupe)

@@ -10,7 +10,7 @@ import (
 // Counters holds the sequence numbers of a shard's last transfer and last event.
 type Counters struct{ Transfers, Events uint64 }
 
-// EncodeCounters is the value of the counters.
+// EncodeCounters returns the value of the counters.
 func EncodeCounters(c Counters) []byte {
 	return codec.AppendUvarint(codec.AppendUvarint([]byte{codec.Base}, c.Transfers), c.Events)
 }
@@ -28,7 +28,7 @@ func DecodeCounters(v []byte) (c Counters, err error) {
 // Floor is the lowest transfer of a source shard that may still arrive.
 type Floor struct{ Generation, Seq uint64 }
 
-// EncodeFloor is the value of a floor.
+// EncodeFloor returns the value of a floor.
 func EncodeFloor(f Floor) []byte {
 	return codec.AppendUvarint(codec.AppendUvarint([]byte{codec.Base}, f.Generation), f.Seq)
 }
@@ -43,7 +43,7 @@ func DecodeFloor(v []byte) (f Floor, err error) {
 	return f, r.End()
 }
 
-// EncodeCursor is the value of the webhook's cursor.
+// EncodeCursor returns the value of the webhook's cursor.
 func EncodeCursor(seq uint64) []byte { return codec.AppendUvarint([]byte{codec.Base}, seq) }
 
 // DecodeCursor reads the webhook's cursor.

@@ -6,13 +6,13 @@ import (
 	"muster/actors/row/internal/codec"
 )
 
-// PushCursorKey is the key of the cursor of a push service.
+// PushCursorKey returns the key of the cursor of a push service.
 func PushCursorKey(service string) []byte { return append([]byte{kindPushCursor}, service...) }
 
-// VAPIDKey is the key of the row with the cluster's private key for Web Push.
+// VAPIDKey returns the key of the row with the cluster's private key for Web Push.
 func VAPIDKey() []byte { return []byte{kindVAPID} }
 
-// EncodeVAPID is the value of that row.
+// EncodeVAPID returns the value of that row.
 func EncodeVAPID(key *ecdh.PrivateKey) []byte { return append([]byte{codec.Base}, key.Bytes()...) }
 
 // DecodeVAPID reads it.

@@ -140,9 +140,9 @@ type actorRows struct {
 
 // Get implements core.Rows.
 func (r actorRows) Get(at core.Row, into proto.Message) bool {
-	v, ok, err := r.st.Get(row.OwnKey(r.of, at))
+	v, ok, err := r.st.Get(row.DurableKey(r.of, at))
 	if err == nil && ok {
-		err = row.DecodeOwn(v, into)
+		err = row.DecodeDurable(v, into)
 	}
 	r.st.shard.Must(err)
 	return ok
@@ -150,13 +150,13 @@ func (r actorRows) Get(at core.Row, into proto.Message) bool {
 
 // Each implements core.Rows. It merges the committed rows with the proposed ones.
 func (r actorRows) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) bool) {
-	span := row.OwnRange(r.of, from, to)
+	span := row.DurableRange(r.of, from, to)
 	proposed, more := r.proposedKeys(span), true
 	var value []byte
-	read := func(into proto.Message) { r.st.shard.Must(row.DecodeOwn(value, into)) }
+	read := func(into proto.Message) { r.st.shard.Must(row.DecodeDurable(value, into)) }
 	yield := func(key, v []byte) {
 		if value = v; more && v != nil {
-			more = visit(row.ParseOwn(r.of, key), read)
+			more = visit(row.ParseDurable(r.of, key), read)
 		}
 	}
 	yieldProposed := func(through []byte) (replaced bool) {

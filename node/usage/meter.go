@@ -136,17 +136,17 @@ func (s *scan) skipScan(all row.Range, visit func(key, value []byte) (skip row.R
 // countRooms reads the head of each room, which is its first row.
 func (s *scan) countRooms() error {
 	var head schema.Head
-	err := s.skipScan(row.OwnOfKind(chat.RoomKind), func(key, value []byte) (row.Range, error) {
+	err := s.skipScan(row.DurableOfKind(chat.RoomKind), func(key, value []byte) (row.Range, error) {
 		room, err := row.ParseOwner(key)
 		if err != nil {
 			return row.Range{}, err
 		}
-		if row.ParseOwn(room, key).Kind == kernel.OfHead && wire.KindOf(room.User) != wire.ActionsKind {
-			if err = row.DecodeOwn(value, &head); err == nil {
+		if row.ParseDurable(room, key).Kind == kernel.OfHead && wire.KindOf(room.User) != wire.ActionsKind {
+			if err = row.DecodeDurable(value, &head); err == nil {
 				s.addRoom(room.App, room.User, &head)
 			}
 		}
-		return row.OwnOfActor(room), err
+		return row.DurableOfActor(room), err
 	})
 	s.found.Rooms = largestRooms(s.found.Rooms, s.query.Limit)
 	return err
@@ -188,7 +188,7 @@ func (s *scan) estimateDisk() (err error) {
 		return err
 	}
 	for app, total := range s.found.Apps {
-		for _, rows := range []row.Range{row.OwnOfApp(chat.RoomKind, app), row.UsersOfApp(app)} {
+		for _, rows := range []row.Range{row.DurableOfApp(chat.RoomKind, app), row.UsersOfApp(app)} {
 			size, err := s.store.EstimateRows(s.shard, rows.From, rows.To)
 			if err = errors.Join(err, s.interrupted()); err != nil {
 				return err

@@ -86,7 +86,7 @@ func (n *testNode) write(shard uint32, writes ...row.Write) {
 // putRoom stores a room's head, followed by an entry that cannot be decoded.
 func (n *testNode) putRoom(shard uint32, app, id string, head *schema.Head) {
 	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: id}}
-	entry := row.Write{Key: row.OwnKey(room, core.Row{Kind: schema.OfEntry, Offset: 1}), Value: []byte{0}}
+	entry := row.Write{Key: row.DurableKey(room, core.Row{Kind: schema.OfEntry, Offset: 1}), Value: []byte{0}}
 	n.write(shard, row.Puts([]row.Write{entry}, room, []core.Put{{Row: core.Row{Kind: kernel.OfHead}, Value: head}})...)
 }
 
@@ -199,7 +199,7 @@ func TestFailuresAreReported(t *testing.T) {
 		a, b, closed := newNode(t, "a", 0, 60), newNode(t, "b", 7, 7), newNode(t, "closed", 61, 61)
 		closed.meter.Close()
 		a.putRoom(7, "shop", "team:x", sized(70))
-		a.write(9, row.Write{Key: row.OwnKey(core.Actor{Kind: chat.RoomKind}, core.Row{}), Value: []byte{0}})
+		a.write(9, row.Write{Key: row.DurableKey(core.Actor{Kind: chat.RoomKind}, core.Row{}), Value: []byte{0}})
 
 		// b has the most current replica of shard 7, but gives it away after it has listed it.
 		b.setReplica(7, 2, &raftpb.ConfState{Voters: []uint64{1}})

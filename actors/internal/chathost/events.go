@@ -58,9 +58,9 @@ type committedRows struct {
 }
 
 func (r *committedRows) Get(at core.Row, into proto.Message) bool {
-	v, ok, err := r.store.Get(r.shard, row.OwnKey(r.of, at))
+	v, ok, err := r.store.Get(r.shard, row.DurableKey(r.of, at))
 	if ok && err == nil {
-		err = row.DecodeOwn(v, into)
+		err = row.DecodeDurable(v, into)
 	}
 	r.err = cmp.Or(r.err, err)
 	return ok && err == nil

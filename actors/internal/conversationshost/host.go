@@ -150,7 +150,7 @@ func (h *host) eraseFromRooms(p *shard.Proposal, k core.Key, messages bool, now 
 			return true
 		})
 		if found {
-			p.Writes = append(p.Writes, row.OwnRange(List(k), from, to).Delete())
+			p.Writes = append(p.Writes, row.DurableRange(List(k), from, to).Delete())
 		}
 	}
 }

@@ -91,7 +91,7 @@ func (h *Host) deleteOldPins(now time.Time) {
 	oldest := binary.BigEndian.AppendUint64(nil, uint64(now.Add(-maxPinAge).UnixMilli())<<16)
 	from, to := core.Row{Kind: 'q'}, core.Row{Kind: 'q', ID: string(oldest)}
 	h.shard.Storage.Rows(pins).Each(from, to, func(core.Row, func(proto.Message)) bool {
-		h.shard.Storage.Defer(row.OwnRange(pins, from, to).Delete())
+		h.shard.Storage.Defer(row.DurableRange(pins, from, to).Delete())
 		return false
 	})
 }

@@ -128,6 +128,6 @@ func shrinksOutbox(r presence.Record) bool {
 func (h *host) eraseNotifier(p *shard.Proposal, k core.Key, _ bool, _ time.Time) {
 	if of, head := h.notifiers.Actor(k), (&notify.Head{}); h.notifiers.Rows(k).Get(kernel.HeadRow(), head) {
 		p.Writes = append(p.Writes, row.Delete(row.ExpiryKey(head.Alarm, of)),
-			row.OwnRange(of, kernel.HeadRow(), notify.NoteRow("\xff")).Delete())
+			row.DurableRange(of, kernel.HeadRow(), notify.NoteRow("\xff")).Delete())
 	}
 }

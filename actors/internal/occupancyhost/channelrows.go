@@ -116,11 +116,11 @@ func (h *Host) restoreChannels(now time.Time) {
 			r.channel.occupied, r.channel.vacateAt = true, until
 		case cacheRow.Kind:
 			last := &link.ChannelEvent{}
-			s.Must(row.DecodeOwn(v, last))
+			s.Must(row.DecodeDurable(v, last))
 			r.channel.cachedUntil = core.FromMillis(last.Until)
 		case memberKind:
 			o := &link.Occupant{}
-			s.Must(row.DecodeOwn(v, o))
+			s.Must(row.DecodeDurable(v, o))
 			enter := occupancy.Enter{User: at.ID, Session: "presumed " + at.ID, Info: o.Info}
 			r.state.Step(now, occupancy.Handover{Enter: enter, Until: until})
 			r.state.ClearMembershipChanges()

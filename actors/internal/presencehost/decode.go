@@ -29,9 +29,8 @@ func decodeAttach(e core.Edge, a *link.Attach) presence.Attach {
 	in := presence.Attach{
 		Conn: e.Conn(a.GetConn()), Session: a.GetSession(), Resume: a.GetResume(), Device: a.GetDevice(),
 		Class: Enum[presence.Class](a.GetClass()), Attempt: a.GetAttempt(), Away: a.GetAway(),
-		Inactive: a.GetInactive(),
-		ActiveAt: core.FromMillis(a.GetActiveAt()), Grace: Duration(a.GetGraceMs()), IssuedAt: a.GetIat(),
-		JTI: a.GetJti(), Client: a.GetClient(),
+		Inactive: a.GetInactive(), ActiveAt: core.FromMillis(a.GetActiveAt()), Grace: Duration(a.GetGraceMs()),
+		IssuedAt: a.GetIat(), JTI: a.GetJti(), Client: a.GetClient(),
 		Idle: Duration(a.GetAwayAfterMs()), Guest: Duration(a.GetGuestMs()),
 	}
 	if p := a.GetOutbox(); p != nil {

@@ -38,8 +38,8 @@ func encodeMessage(m presence.Message) *link.Down {
 }
 
 func encodeViewRow(to *link.Row, r *presence.UserView) {
-	to.User, to.Mask, to.Version, to.Pending, to.View = r.User, uint32(r.Mask), r.Version, r.Pending,
-		encodeView(r.Mask, r.View)
+	to.User, to.Mask, to.Version, to.Pending = r.User, uint32(r.Mask), r.Version, r.Pending
+	to.View = encodeView(r.Mask, r.View)
 }
 
 func encodeViews(all []presence.MaskedView) []*link.View {
@@ -104,11 +104,10 @@ func encodeReply(k core.Key, up *link.Up, r *presence.Reply) *link.Down {
 		if b.Attach.GetCall() == 0 {
 			return nil
 		}
-		return &link.Down{Body: &link.Down_Attached{
-			Attached: &link.Attached{Call: b.Attach.Call, App: k.App, User: k.User, Conn: b.Attach.Conn,
-				Code: link.Code(r.Code), Message: r.Message, Session: r.Session, Resumed: r.Resumed,
-				Hidden: uint32(r.Hidden), Self: encodeSelf(k, 0, r.Self),
-				ActiveAt: core.Millis(r.ActiveAt), Away: r.Away}}}
+		return &link.Down{Body: &link.Down_Attached{Attached: &link.Attached{
+			Call: b.Attach.Call, App: k.App, User: k.User, Conn: b.Attach.Conn, Code: link.Code(r.Code),
+			Message: r.Message, Session: r.Session, Resumed: r.Resumed, Hidden: uint32(r.Hidden),
+			Self: encodeSelf(k, 0, r.Self), ActiveAt: core.Millis(r.ActiveAt), Away: r.Away}}}
 	case *link.Up_Act:
 		if b.Act.GetCall() == 0 {
 			return nil

@@ -103,7 +103,7 @@ func (h *Host) State() *presence.Shard { return h.state }
 // Config returns the rules of presence.
 func (h *Host) Config() *presence.Config { return h.cfg.Presence }
 
-func (h *Host) start(start shard.Start, now time.Time) {
+func (h *Host) start(start shard.Start, _ time.Time) {
 	if start.NewTerm {
 		h.version, h.untold, h.records = 0, false, records{host: h}
 		h.markNamesTold()
@@ -112,7 +112,7 @@ func (h *Host) start(start shard.Start, now time.Time) {
 		h.graph = graph{host: h}
 	}
 	online := h.storage.ScanIndex(row.AllOnline(), row.ParseOnline)
-	now = h.shard.Now() // the scan may take a while
+	now := h.shard.Now() // after the scan, which may take a while
 	h.state = presence.NewShard(h.cfg.Presence, h.cfg.Names, presence.Open{At: now, Term: h.shard.Term(),
 		Barrier: start.Awaited, Unmet: !start.AllKnown, Draining: start.Draining, Online: online, Version: h.version})
 	for _, e := range start.Linked {

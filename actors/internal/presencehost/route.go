@@ -35,14 +35,12 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 		h.shard.SendReply(&shard.Result{To: e, Reply: encodeReply(k, m, &presence.Reply{})})
 	case *link.Up_Interest:
 		i := b.Interest
-		h.step(presence.Interest{Call: i.GetCall(), Edge: e, App: i.GetApp(), Remove: i.GetRemove(),
-			Watcher: newWatcher(i.GetWatcher(), i.GetHidden()), Add: h.loadViews(i.GetApp(), i.GetAdd(), now)}, nil,
-			now)
+		h.step(presence.Interest{Call: i.GetCall(), Edge: e, Watcher: newWatcher(i.GetWatcher(), i.GetHidden()),
+			App: i.GetApp(), Add: h.loadViews(i.GetApp(), i.GetAdd(), now), Remove: i.GetRemove()}, nil, now)
 	case *link.Up_Query:
 		q := b.Query
-		h.step(presence.Query{Call: q.GetCall(), Edge: e, App: q.GetApp(),
-			Watcher: newWatcher(q.GetWatcher(), q.GetHidden()), Users: h.loadViews(q.GetApp(), q.GetUsers(), now)}, nil,
-			now)
+		h.step(presence.Query{Call: q.GetCall(), Edge: e, Watcher: newWatcher(q.GetWatcher(), q.GetHidden()),
+			App: q.GetApp(), Users: h.loadViews(q.GetApp(), q.GetUsers(), now)}, nil, now)
 	case *link.Up_Typing:
 		t := b.Typing
 		if t.GetRoom() != "" {

@@ -9,7 +9,7 @@ import (
 	"muster/actors/row/internal/codec"
 )
 
-// Profile is the row that is read for every user. It takes at most 24 bytes.
+// Profile returns the row that is read for every user. It takes at most 24 bytes.
 type Profile struct {
 	Marker presence.Marker
 	Marked bool // there is a marker
@@ -23,7 +23,7 @@ const (
 	bitInput // of who is online, last seen is the last input
 )
 
-// EncodeProfile is the value of a profile.
+// EncodeProfile returns the value of a profile.
 func EncodeProfile(p Profile) []byte {
 	var flags byte
 	if p.More {
@@ -128,7 +128,7 @@ const (
 	bitFloor // with bitHours
 )
 
-// The body is the last: who loads a user does not copy it.
+// encodeEntry puts the body last, so that loading a user need not copy it.
 func encodeEntry(e *presence.EntryPut) []byte {
 	b := make([]byte, 0, 64+len(e.Entry.Sender)+len(e.Entry.ClientID)+len(e.Entry.Collapse)+len(e.Body))
 	b = append(b, codec.Base, byte(e.Entry.Type), byte(e.Entry.Class), 0)
@@ -152,7 +152,7 @@ func encodeEntry(e *presence.EntryPut) []byte {
 	return append(b, e.Body...)
 }
 
-// Entries are the largest records, and the most: they are copied no more than they must.
+// encodeEntryRecord bypasses the generic codec, because entries are the largest and most frequent records.
 func encodeEntryRecord(r presence.Record) []byte {
 	put := r.(presence.EntryPut)
 	return encodeEntry(&put)
@@ -211,7 +211,7 @@ func decodeRelation(at presence.RecordRow, v []byte) (s presence.RelationSet, er
 	return s, r.End()
 }
 
-// ceil rounds the end of something up to the grain of the expiry index.
+// ceil rounds an expiry time up to the granularity of the expiry index.
 func ceil(t time.Time) int64 {
 	const grain = int64(time.Minute / time.Millisecond)
 	return (t.UnixMilli() + grain - 1) / grain * grain

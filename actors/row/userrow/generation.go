@@ -44,7 +44,7 @@ func Salted(records []presence.Record, generation uint64) []presence.Record {
 	return records
 }
 
-// salted leaves 0, which is no epoch, and what would become 0, as they are.
+// salted leaves an epoch unchanged if it is 0, which means none, or would become 0.
 func salted(epoch, salt uint64) uint64 {
 	if epoch == 0 || epoch == salt {
 		return epoch

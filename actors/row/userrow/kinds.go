@@ -29,7 +29,7 @@ var kinds = lines(
 	&kind{presence.OfEntry, "outbox entry", byOffset, encodeEntryRecord, decodeEntry, 0},
 )
 
-// kind is a line of the table.
+// kind is an entry of kinds.
 type kind struct {
 	letter byte
 	name   string
@@ -56,7 +56,7 @@ const (
 	byOffset                  // RecordRow.Offset
 )
 
-// line is a kind with a value of its own.
+// line returns a kind with its own codec.
 func line[R presence.Record](name string, key component, enc func(R) []byte,
 	dec func(presence.RecordRow, []byte) (R, error)) *kind {
 	var none R
@@ -65,7 +65,7 @@ func line[R presence.Record](name string, key component, enc func(R) []byte,
 		func(at presence.RecordRow, v []byte) (presence.Record, error) { return dec(at, v) }, 0}
 }
 
-// message is a kind whose value is a message of row.proto.
+// message returns a kind whose value is a message of row.proto.
 func message[R presence.Record, T any, M interface {
 	*T
 	proto.Message
@@ -91,7 +91,7 @@ func lines(all ...*kind) (by [256]*kind) {
 	return by
 }
 
-// keyOf is the key of a row of a user.
+// keyOf returns the key of a row of a user.
 func (l *kind) keyOf(k presence.Key, to *presence.RecordRow) []byte {
 	key := row.UserRow(k, l.letter)
 	switch l.key {
@@ -105,12 +105,12 @@ func (l *kind) keyOf(k presence.Key, to *presence.RecordRow) []byte {
 	return key
 }
 
-// EntryKey is the key of an outbox entry.
+// EntryKey returns the key of an outbox entry.
 func EntryKey(k presence.Key, offset uint64) []byte {
 	return codec.AppendNumber(row.UserRow(k, presence.OfEntry), offset)
 }
 
-// Entries is the range of the outbox entries from one offset to another, both included.
+// Entries returns the range of the outbox entries from one offset to another, both included.
 func Entries(k presence.Key, from, to uint64) row.Range {
 	return row.Range{From: EntryKey(k, from), To: append(EntryKey(k, to), 0)}
 }

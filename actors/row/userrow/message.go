@@ -9,7 +9,7 @@ import (
 	"muster/actors/row/internal/codec"
 )
 
-// claimOf is a claim as it is stored.
+// claimOf converts a claim for storage.
 //
 //copy:fields row.Claim from presence.Claim
 //copy:without Session: a row belongs to the user
@@ -23,7 +23,7 @@ func claimOf(h *presence.HeldClaim) *row.Claim {
 	return m
 }
 
-// held is a claim that was stored.
+// heldClaim converts a stored claim.
 //
 //copy:fields presence.Claim from row.Claim
 //copy:without Session: a row belongs to the user

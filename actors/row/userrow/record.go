@@ -46,7 +46,7 @@ func ForVersion(records []presence.Record, version uint8) []presence.Record {
 	return append(out, *all)
 }
 
-// inUserRange reports that a record has a row in the user's range other than the profile.
+// inUserRange reports whether a record has a row in the user's range other than the profile.
 func inUserRange(to *presence.RecordRow) bool { return kinds[to.Kind] != nil }
 
 // NeedsMore reports whether records require Profile.More to be set.

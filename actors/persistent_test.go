@@ -82,7 +82,8 @@ func TestSilentRoomIsTrimmed(t *testing.T) {
 			}))
 		}
 		own := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
-		entries := row.OwnRange(own, core.Row{Kind: schema.OfEntry}, core.Row{Kind: schema.OfEntry, Offset: 1 << 40})
+		entries := row.DurableRange(own, core.Row{Kind: schema.OfEntry},
+			core.Row{Kind: schema.OfEntry, Offset: 1 << 40})
 		if pass(30 * time.Minute); d.count(entries) != 501 {
 			t.Errorf("%d entries after half an hour", d.count(entries))
 		}
