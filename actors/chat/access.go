@@ -110,8 +110,7 @@ func (s *Step) IsInvited(user string) bool {
 
 // Admits reports whether a user may enter the room and see its occupants.
 func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
-	m := &schema.Member{}
-	rows.Get(schema.MemberRow(user), m)
+	m := core.Read[schema.Member](rows, schema.MemberRow(user))
 	return r.Exists() && m.InAudience(r.settings.Enter, now.UnixMilli())
 }
 

@@ -82,14 +82,15 @@ func (s *Step) Discard() {
 // ID's reservation is over, it deletes the head.
 func (s *Step) releaseMembers() {
 	n := 0
-	schema.EachMember(s.Rows, "", func(user string, m *schema.Member) bool {
+	for at, m := range schema.ScanMembers(s.Rows, "") {
 		m.Role = schema.NoRole
-		s.Write(schema.MemberRow(user), nil)
-		s.sendToList(user, &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true})
-		s.updateNotifier(user, m)
-		n++
-		return n < listsPerStep
-	})
+		s.Write(at, nil)
+		s.sendToList(at.ID, &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true})
+		s.updateNotifier(at.ID, m)
+		if n++; n == listsPerStep {
+			break
+		}
+	}
 	free := s.head.EndedAt + reservedFor.Milliseconds()
 	if s.head.Ephemeral {
 		free = s.head.EndedAt + ephemeralFor

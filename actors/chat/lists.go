@@ -91,12 +91,13 @@ func (s *Step) updateAllLists() {
 	if s.head.ListCursor = ""; from == "" {
 		return
 	}
-	schema.EachMember(s.Rows, from, func(user string, m *schema.Member) bool {
+	for at, m := range schema.ScanMembers(s.Rows, from) {
 		if n++; n > listsPerStep {
-			s.head.ListCursor, s.head.MaintenanceAt = user, s.Now+1
-		} else if m.IsMember() {
-			s.updateList(user, m)
+			s.head.ListCursor, s.head.MaintenanceAt = at.ID, s.Now+1
+			return
 		}
-		return n <= listsPerStep
-	})
+		if m.IsMember() {
+			s.updateList(at.ID, m)
+		}
+	}
 }

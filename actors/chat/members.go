@@ -148,12 +148,11 @@ func (s *Step) AmendRole(changes []*wire.MemberChange, user string, role schema.
 func (s *Step) RemoveMember(user string) []*wire.MemberChange {
 	var successor []string
 	if best := new(schema.Member); s.head.Owner == user && !s.room.IsLobby() {
-		schema.EachMember(s.Rows, "", func(other string, m *schema.Member) bool {
-			if other != user && (m.Role > best.Role || m.Role == best.Role && m.Since < best.Since) {
-				successor, best = []string{other}, m
+		for at, m := range schema.ScanMembers(s.Rows, "") {
+			if at.ID != user && (m.Role > best.Role || m.Role == best.Role && m.Since < best.Since) {
+				successor, best = []string{at.ID}, m
 			}
-			return true
-		})
+		}
 	}
 	return append(s.SetRole([]string{user}, schema.NoRole, 0), s.SetRole(successor, schema.Owner, 0)...)
 }

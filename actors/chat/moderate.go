@@ -140,19 +140,18 @@ func handleMembers(s *Step, me *schema.Member, m *wire.RoomMembers) kernel.Reply
 		return kernel.Reject(core.Denied, "only moderators can list bans and join requests")
 	}
 	page, limit, scanned, last := &wire.RoomMembersReply{}, int(cmp.Or(m.Limit, limits.MemberPage)), 0, ""
-	schema.EachMember(s.Rows, m.After+"\x00", func(user string, row *schema.Member) bool {
+	for at, row := range schema.ScanMembers(s.Rows, m.After+"\x00") {
 		if len(page.Members) == limit || scanned == limits.MemberScan {
 			page.Next = last
-			return false
+			break
 		}
-		scanned, last = scanned+1, user
+		scanned, last = scanned+1, at.ID
 		if m.Banned && row.BannedUntil > s.Now || m.Asking && row.Asking || !m.Banned && !m.Asking && row.IsMember() {
 			page.Members = append(page.Members, &wire.RoomMember{
-				User: user, Role: row.RoleName(), Since: row.Since,
+				User: at.ID, Role: row.RoleName(), Since: row.Since,
 				BannedUntil: ifFuture(row.BannedUntil, s.Now), MutedUntil: ifFuture(row.MutedUntil, s.Now),
 			})
 		}
-		return true
-	})
+	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomMembers{RoomMembers: page}}}
 }

@@ -133,10 +133,9 @@ func (s *Step) livePins() []*schema.Pin {
 	reader := history.Reader{Rows: s.Rows, Role: schema.Backend}
 	members := []uint32{0} // the values of OnlyFor that somebody sees
 	if s.room.isDirect() {
-		schema.EachMember(s.Rows, "", func(_ string, m *schema.Member) bool {
+		for _, m := range schema.ScanMembers(s.Rows, "") {
 			members = append(members, m.Number)
-			return true
-		})
+		}
 	}
 	return slices.DeleteFunc(slices.Clone(s.head.Pins), func(pin *schema.Pin) bool {
 		return !slices.Contains(members, pin.OnlyFor) || readPinnable(reader, pin.Offset) == nil

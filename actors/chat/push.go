@@ -33,20 +33,20 @@ func (s *Step) runPushRound() {
 	}
 	round, scanner, n := h.Round, s.newScanner(), 0
 	h.Round = nil
-	schema.EachMember(s.Rows, round.From, func(user string, m *schema.Member) bool {
+	for at, m := range schema.ScanMembers(s.Rows, round.From) {
+		user := at.ID
 		if n++; n > membersPerRoundStep {
 			h.Round, round.From, round.At = round, user, s.Now+1
-			return false
+			return
 		}
 		if cached := s.room.members[user]; cached != nil {
 			m = cached
 		}
 		if m.IsMember() && scanner.NeedsReport(round, user, m, s.room.receiptOf(user, s.Rows).GetDelivered()) {
 			s.sendToNotifier(user, scanner.Report(user, m, h.LastMessage, round.Deleted))
-			s.Write(schema.MemberRow(user), m)
+			s.Write(at, m)
 		}
-		return true
-	})
+	}
 }
 
 // updateNotifier corrects an earlier report after a member has read on or left. It does not wait for a round, because

@@ -61,12 +61,11 @@ func (s *Step) recordReceipt(me *schema.Member, delivered uint64) {
 	}
 	if !s.head.HasReceipts {
 		tracker.Enable()
-		schema.EachMember(s.Rows, "", func(user string, m *schema.Member) bool {
+		for at, m := range schema.ScanMembers(s.Rows, "") {
 			if m.IsMember() {
-				tracker.Add(user, s.memberNumber(user), m.Since)
+				tracker.Add(at.ID, s.memberNumber(at.ID), m.Since)
 			}
-			return true
-		})
+		}
 		s.head.HasReceipts = true
 		s.Write(schema.ReceiptsRow(), tracker.Row())
 		s.WriteHead()

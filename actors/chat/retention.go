@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 )
@@ -29,23 +27,18 @@ func (r *Room) trimTime(writtenAt int64) int64 { return writtenAt + r.keepMs() +
 // if the log is empty.
 func (s *Step) trimLog(n uint64) (next int64) {
 	h, first := s.head, s.head.First
-	s.Rows.Each(schema.EntryRow(first), schema.EntryRow(h.Offset), func(at core.Row, read func(proto.Message)) bool {
-		e := &schema.Entry{}
-		read(e)
+	for at, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(first), schema.EntryRow(h.Offset)) {
 		switch writtenAt := int64(e.Message.At); {
 		case writtenAt+s.room.keepMs() > s.Now && h.Bytes <= s.room.keepBytes():
-			next = s.room.trimTime(writtenAt)
-			return false
+			return s.room.trimTime(writtenAt)
 		case at.Offset == first+n:
-			next = s.Now + 1
-			return false
+			return s.Now + 1
 		}
 		s.Write(at, nil)
 		s.removeMessage(e, true)
 		h.First, h.Trimmed, h.Bytes = at.Offset+1, e.Message.Count, h.Bytes-min(h.Bytes, e.Size())
-		return true
-	})
-	return next
+	}
+	return 0
 }
 
 // trimOnSend trims a few entries with each new message, so that a full log does not grow however busy the room is.

@@ -49,9 +49,7 @@ func IndexWrite(room string, named bool) core.Put {
 
 // Find returns a user's settings for a room, or nil if the room is not in their list.
 func Find(rows core.Rows, room string) *wire.ConversationSettings {
-	c := &Conversation{}
-	rows.Get(conversationRow(room), c)
-	return c.Settings
+	return core.Read[Conversation](rows, conversationRow(room)).Settings
 }
 
 // IsFull reports whether a list has reached chat.MaxConversations.
@@ -100,12 +98,9 @@ func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel
 // listConversations returns the rooms with the user's settings. The edge node gets the rest from each room.
 func listConversations(rows core.Rows) kernel.Reply {
 	reply := &wire.ConversationsReply{}
-	rows.Each(conversationRow(""), conversationRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
-		c := &Conversation{}
-		read(c)
+	for at, c := range core.Scan[Conversation](rows, conversationRow(""), conversationRow("\xff")) {
 		reply.Conversations = append(reply.Conversations, &wire.Conversation{Room: at.ID, Settings: c.Settings})
-		return true
-	})
+	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Conversations{Conversations: reply}}}
 }
 

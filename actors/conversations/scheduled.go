@@ -35,12 +35,9 @@ func scheduledRow(clientID string) core.Row { return core.Row{Kind: OfScheduled,
 // withSchedule loads the scheduled messages, calls handle, and sets the timer for the earliest remaining message.
 func withSchedule(now time.Time, rows core.Rows, out *kernel.Output, handle func(*schedule) kernel.Reply) kernel.Reply {
 	s := &schedule{now: now.UnixMilli(), rows: rows, out: out}
-	rows.Each(scheduledRow(""), scheduledRow("\xff"), func(_ core.Row, read func(proto.Message)) bool {
-		m := &schema.Scheduled{}
-		read(m)
+	for _, m := range core.Scan[schema.Scheduled](rows, scheduledRow(""), scheduledRow("\xff")) {
 		s.messages = append(s.messages, m)
-		return true
-	})
+	}
 	before := s.sortByDue()
 	reply := handle(s)
 	if next := s.sortByDue(); next != before {

@@ -1,6 +1,10 @@
 package core
 
-import "google.golang.org/protobuf/proto"
+import (
+	"iter"
+
+	"google.golang.org/protobuf/proto"
+)
 
 // Row names one row of an actor that does not hold all it has in memory.
 type Row struct {
@@ -24,4 +28,28 @@ type Rows interface {
 	// Each visits the rows from one to another of the same kind, both included, in their order and as Get has them,
 	// until visit says no. read is good until visit returns.
 	Each(from, to Row, visit func(at Row, read func(into proto.Message)) bool)
+}
+
+// RowValue is a pointer to T, the message in a row.
+type RowValue[T any] interface {
+	*T
+	proto.Message
+}
+
+// Read returns the value of a row, which is empty if the row does not exist.
+func Read[T any, P RowValue[T]](rows Rows, at Row) P {
+	value := P(new(T))
+	rows.Get(at, value)
+	return value
+}
+
+// Scan yields the rows of an inclusive range in order, each with a newly decoded value.
+func Scan[T any, P RowValue[T]](rows Rows, from, to Row) iter.Seq2[Row, P] {
+	return func(yield func(Row, P) bool) {
+		rows.Each(from, to, func(at Row, read func(proto.Message)) bool {
+			value := P(new(T))
+			read(value)
+			return yield(at, value)
+		})
+	}
 }

@@ -29,9 +29,7 @@ type codeActor struct{ kernel.IdleTimer }
 
 // CodeOwner returns the lobby that owns a code, given the rows of the code's actor. It is empty if the code is free.
 func CodeOwner(rows core.Rows) string {
-	holder := &seating.CodeHolder{}
-	rows.Get(kernel.HeadRow(), holder)
-	return holder.Room
+	return core.Read[seating.CodeHolder](rows, kernel.HeadRow()).Room
 }
 
 // Step implements kernel.Actor.

@@ -92,7 +92,7 @@ func (s *step) takeSeats(wants []seating.Want) kernel.Reply {
 	case s.room.Settings().Lobby.Group != "":
 		return s.requestGroupSeats(wants)
 	}
-	return s.annotateFull(s.seats().TakeSeats(wants))
+	return s.annotateFull(s.seats().GiveSeats(wants, seating.Taken, 0))
 }
 
 // annotateFull counts a FULL rejection and adds the length of the waitlist to it. Other replies pass unchanged.

@@ -8,6 +8,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -60,7 +61,7 @@ func (s *step) handleCommit(m *wire.QueueCommit) kernel.Reply {
 	case m.Region != "" && !slices.Contains(s.pool.Regions, m.Region):
 		return kernel.Reject(core.BadRequest, "queue.commit.region: must be one of %v", s.pool.Regions)
 	default:
-		if r := s.pool.checkSeats(match.players()); !r.OK() {
+		if r := seating.CheckFit(s.pool.lobby, match.players()); !r.OK() {
 			return r
 		}
 		room = s.createMatch(match)

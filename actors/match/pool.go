@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
@@ -167,15 +166,10 @@ func (p *Pool) check() error {
 	for i := range full {
 		full[i] = &seating.Player{User: strconv.Itoa(i), Type: p.team(i % p.teams())}
 	}
-	if r := p.checkSeats(full); !r.OK() {
+	if r := seating.CheckFit(p.lobby, full); !r.OK() {
 		return fmt.Errorf("a lobby of the kind %s cannot seat a full match: %s", p.Kind, r.Message)
 	}
 	return nil
-}
-
-// checkSeats decides whether a new lobby of the pool's kind can seat the players.
-func (p *Pool) checkSeats(players []*seating.Player) kernel.Reply {
-	return seating.CheckFit(p.lobby, players)
 }
 
 // attributes returns the names of the attributes that every ticket must have.

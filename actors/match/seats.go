@@ -42,12 +42,9 @@ func (h hold) switching() bool { return h.Switch && h.Stage == seating.Holding_R
 
 // holdsOf returns a user's holds, oldest first.
 func holdsOf(rows core.Rows) (all []hold) {
-	rows.Each(holdRow(""), holdRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
-		h := hold{&seating.Holding{}, at.ID}
-		read(h.Holding)
-		all = append(all, h)
-		return true
-	})
+	for at, h := range core.Scan[seating.Holding](rows, holdRow(""), holdRow("\xff")) {
+		all = append(all, hold{h, at.ID})
+	}
 	slices.SortFunc(all, func(a, b hold) int { return cmp.Compare(a.Order, b.Order) })
 	return all
 }
@@ -149,7 +146,8 @@ func (s *seatsStep) handleTaken(update hold) {
 		rivals := slices.DeleteFunc(s.competitors(h), hold.switching)
 		old := taken(rivals)
 		for _, o := range old[:min(len(old), max(0, len(rivals)+1-int(h.Max)))] {
-			s.releaseHold(o, seating.Verdict_REPLACED)
+			s.deleteHold(o)
+			s.sendVerdict(o, &seating.Verdict{What: seating.Verdict_REPLACED})
 		}
 	}
 	h.Stage, h.Ticket = seating.Holding_TAKEN, update.Ticket
@@ -205,11 +203,6 @@ func (s *seatsStep) eraseUser() {
 			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT})
 		}
 	}
-}
-
-func (s *seatsStep) releaseHold(h hold, why seating.Verdict_What) {
-	s.deleteHold(h)
-	s.sendVerdict(h, &seating.Verdict{What: why})
 }
 
 func (s *seatsStep) storeHold(h hold) {

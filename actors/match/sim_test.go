@@ -239,7 +239,8 @@ var defects = []injected.Bug{
 			s, h := &seatsStep{all: holdsOf(a.rows), out: out}, hold{asSeating(in.Message).GetHold(), in.From}
 			if h.GetSwitch() && h.Ticket == nil && h.Max == 1 {
 				for _, old := range taken(s.competitors(h)) {
-					s.releaseHold(old, seating.Verdict_REPLACED)
+					s.deleteHold(old)
+					s.sendVerdict(old, &seating.Verdict{What: seating.Verdict_REPLACED})
 				}
 			}
 		}),

@@ -34,8 +34,7 @@ type Explained struct {
 
 // Decisions returns a notifier's recent decisions, oldest first.
 func Decisions(rows core.Rows) (all []Explained) {
-	head, d := &Head{}, &Decision{}
-	rows.Get(kernel.HeadRow(), head)
+	head, d := core.Read[Head](rows, kernel.HeadRow()), &Decision{}
 	for n := head.Decisions; n > 0 && len(all) < keptDecisions && rows.Get(decisionRow(n-1), d); n-- {
 		all = append(all, Explained{time.UnixMilli(d.At).UTC(), d.About, d.Offset, d.What, d.Why, d.Devices})
 	}

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"cmp"
+	"iter"
 	"strings"
 	"time"
 
@@ -46,11 +47,7 @@ const (
 func NoteRow(about string) core.Row { return core.Row{Kind: ofNote, ID: about} }
 
 // Alarm returns when a notifier reconsiders its deferred messages, in Unix ms, or 0 if it has none.
-func Alarm(rows core.Rows) int64 {
-	head := &Head{}
-	rows.Get(kernel.HeadRow(), head)
-	return head.Alarm
-}
+func Alarm(rows core.Rows) int64 { return core.Read[Head](rows, kernel.HeadRow()).Alarm }
 
 // Deadline implements kernel.Actor. A notifier with a timer stays in memory, so that the timer is punctual.
 func (n *notifier) Deadline() (time.Time, bool) {
@@ -97,19 +94,14 @@ type step struct {
 	pushes []*wire.PushEvent
 }
 
-func (s *step) eachNote(visit func(about string, n *Note)) {
-	s.rows.Each(NoteRow(""), NoteRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
-		n := &Note{}
-		read(n)
-		visit(at.ID, n)
-		return true
-	})
+func (s *step) notes() iter.Seq2[core.Row, *Note] {
+	return core.Scan[Note](s.rows, NoteRow(""), NoteRow("\xff"))
 }
 
 // reconsiderAll decides again on all deferred messages.
 func (s *step) reconsiderAll() {
-	s.eachNote(func(about string, n *Note) {
-		switch {
+	for at, n := range s.notes() {
+		switch about := at.ID; {
 		case len(s.pushes) >= pushesPerStep || len(s.out.Writes) >= notesPerStep:
 			s.next = s.now + 1
 		case about == wire.OutboxKey:
@@ -117,7 +109,7 @@ func (s *step) reconsiderAll() {
 		default:
 			s.updateNote(about, n, nil)
 		}
-	})
+	}
 }
 
 // handleReport updates one note. The timer for the other notes stays.
@@ -224,11 +216,11 @@ func (s *step) finish() {
 }
 
 func (s *step) totalUnread() (total uint64) {
-	s.eachNote(func(about string, n *Note) {
-		if _, updated := s.counts[about]; !updated {
+	for at, n := range s.notes() {
+		if _, updated := s.counts[at.ID]; !updated {
 			total += n.Unread.Count
 		}
-	})
+	}
 	for _, count := range s.counts {
 		total += count
 	}

@@ -26,8 +26,7 @@ type token struct{ kernel.IdleTimer }
 func (t *token) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
 	t.Touch(now, in)
 	m, _ := in.Message.(*Message)
-	holder, since := &Holder{}, m.GetHolds()
-	rows.Get(kernel.HeadRow(), holder)
+	holder, since := core.Read[Holder](rows, kernel.HeadRow()), m.GetHolds()
 	revoke := func(user string, since int64) {
 		out.Writes = []core.Put{{Row: kernel.HeadRow(), Value: holder}} // messages are stored only with a write
 		out.Send("", user, &Message{What: &Message_Holds{Holds: since}})

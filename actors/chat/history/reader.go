@@ -64,11 +64,10 @@ func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 
 // OwnReactions returns the keys of the caller's reactions to a message.
 func (r Reader) OwnReactions(offset uint64) []string {
-	own := &schema.ReactionKeys{}
-	if r.Number != 0 {
-		r.Rows.Get(schema.ReactionsRow(offset, r.Number), own)
+	if r.Number == 0 {
+		return nil
 	}
-	return own.Keys
+	return core.Read[schema.ReactionKeys](r.Rows, schema.ReactionsRow(offset, r.Number)).Keys
 }
 
 // MarkOwn returns a copy of a message's reactions in which those with the given keys are marked as the caller's.

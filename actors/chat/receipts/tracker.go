@@ -36,8 +36,7 @@ type Tracker struct {
 // Load reads the stored receipts, unless they are in memory.
 func (t *Tracker) Load(rows core.Rows) {
 	if t.all == nil {
-		t.Enable()
-		rows.Get(schema.ReceiptsRow(), t.all)
+		t.all = core.Read[Receipts](rows, schema.ReceiptsRow())
 	}
 }
 
@@ -132,9 +131,8 @@ func (r *Receipt) advanceTicks(all []*Receipt) bool {
 
 // List returns who has received or read a message, as a user may see it. It uses only stored receipts.
 func List(rows core.Rows, user string, m *schema.Member, offset uint64) *wire.ReceiptsReply {
-	stored, viewer, reply := &Receipts{}, &Receipt{User: user, Number: m.Number}, &wire.ReceiptsReply{}
-	rows.Get(schema.ReceiptsRow(), stored)
-	for _, other := range stored.Members {
+	viewer, reply := &Receipt{User: user, Number: m.Number}, &wire.ReceiptsReply{}
+	for _, other := range core.Read[Receipts](rows, schema.ReceiptsRow()).Members {
 		switch {
 		// A receipt from before the viewer joined could not list the viewer in HiddenFrom.
 		case !viewer.sees(other) || offset <= max(other.Since, m.Since):

@@ -2,8 +2,7 @@ package schema
 
 import (
 	"fmt"
-
-	"google.golang.org/protobuf/proto"
+	"iter"
 
 	"muster/actors/core"
 )
@@ -54,16 +53,10 @@ func ReadEntry(rows core.Rows, offset uint64) *Entry {
 
 // ReadTail returns the tail of a streamed message, which is empty if none is stored.
 func ReadTail(rows core.Rows, offset uint64) *StreamTail {
-	tail := &StreamTail{}
-	rows.Get(TailRow(offset), tail)
-	return tail
+	return core.Read[StreamTail](rows, TailRow(offset))
 }
 
-// EachMember visits the stored Member rows in order, starting at a user ID, until visit returns false.
-func EachMember(rows core.Rows, from string, visit func(user string, m *Member) bool) {
-	rows.Each(MemberRow(from), MemberRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
-		m := &Member{}
-		read(m)
-		return visit(at.ID, m)
-	})
+// ScanMembers yields the stored Member rows in order, starting at a user ID. The ID of each row is its user's.
+func ScanMembers(rows core.Rows, from string) iter.Seq2[core.Row, *Member] {
+	return core.Scan[Member](rows, MemberRow(from), MemberRow("\xff"))
 }

@@ -42,22 +42,20 @@ type GroupChanges struct {
 // IsPending reports whether a user's seat waits for their seats actor.
 func (l *Lobby) IsPending(user string) bool { return l.seats[user].GetShown().GetState() == Pending }
 
-// RequestSeats is TakeSeats for an exclusive group. The seats stay pending until all are granted or one is rejected. It
+// RequestSeats is GiveSeats for an exclusive group. The seats stay pending until all are granted or one is rejected. It
 // returns the users whose seats are now pending.
 func (s *Step) RequestSeats(
 	wants []Want, as *GroupReservation, creator string, switches bool,
 ) (users []string, _ kernel.Reply) {
-	wants = slices.DeleteFunc(slices.Clone(wants), func(w Want) bool {
-		return s.seats[w.User] != nil && !s.reserved(w.User)
-	})
+	wants = s.unsatisfied(wants)
 	if len(wants) > wire.MaxParty {
 		return nil, kernel.Reject(core.Limit, "at most %d users can join together in an exclusive group", wire.MaxParty)
 	}
 	requests := make([]*GroupReservation, len(wants))
 	for i, w := range wants {
 		requests[i] = proto.CloneOf(as)
-		requests[i].Reserved, requests[i].Creator = proto.CloneOf(s.seats[w.User].GetShown()), as.First &&
-			w.User == creator
+		requests[i].Reserved = proto.CloneOf(s.seats[w.User].GetShown())
+		requests[i].Creator = as.First && w.User == creator
 	}
 	if r := s.GiveSeats(wants, Pending, s.Now+PendingMs); !r.OK() || len(wants) == 0 {
 		return nil, r
@@ -81,8 +79,8 @@ func (s *Step) queueHolding(user string, h *Holding) {
 func (s *Step) releaseReservation(user string) {
 	if seat := s.seats[user]; seat.Reservation != nil {
 		s.queueHolding(user, &Holding{Stage: Holding_FREED})
-		s.FounderRejected, s.partlyReleased = s.FounderRejected || seat.Reservation.First, s.partlyReleased ||
-			seat.Reservation.Among > 1
+		s.FounderRejected = s.FounderRejected || seat.Reservation.First
+		s.partlyReleased = s.partlyReleased || seat.Reservation.Among > 1
 		seat.Reservation = nil
 	}
 }
@@ -150,9 +148,8 @@ func (s *Step) grantSeats(users []string) Decided {
 		if d.Party = seat.Reservation.Party; seat.Reservation.Creator {
 			d.Creator = user
 		}
-		seat.Reservation, seat.Shown.State, seat.Shown.Until = &GroupReservation{
-			Number: seat.Reservation.Number,
-		}, Taken, 0
+		seat.Reservation = &GroupReservation{Number: seat.Reservation.Number}
+		seat.Shown.State, seat.Shown.Until = Taken, 0
 		s.dropPass(&s.invites, user, seated)
 		s.markChanged(user, "")
 		s.queueHolding(user, &Holding{Stage: Holding_TAKEN})

@@ -17,13 +17,6 @@ func (s *Step) SetCode(code string, granted bool) {
 	}
 }
 
-func (l *Lobby) shownCode() string {
-	if !l.head.CodeGranted {
-		return ""
-	}
-	return l.head.Code
-}
-
 // Listing returns the fields of the lobby's listing that depend on its seats and phase.
 func (s *Step) Listing() *wire.ListedLobby {
 	status, free := s.status(), s.vacancies()

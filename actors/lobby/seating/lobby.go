@@ -47,11 +47,9 @@ func Restore(rows core.Rows) *Lobby {
 	if !rows.Get(headRow(), &l.head) {
 		return l
 	}
-	rows.Each(seatRow(""), seatRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
-		l.seats[at.ID] = &Seat{}
-		read(l.seats[at.ID])
-		return true
-	})
+	for at, seat := range core.Scan[Seat](rows, seatRow(""), seatRow("\xff")) {
+		l.seats[at.ID] = seat
+	}
 	l.invites.restore(rows)
 	l.waitlist.restore(rows)
 	return l
@@ -118,8 +116,10 @@ func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
 
 // status returns the lobby as members see it, without its seats.
 func (s *Step) status() *wire.Lobby {
-	status := &wire.Lobby{Code: s.shownCode(), Capacity: uint32(s.capacity())}
-	s.describeOrigin(status)
+	status := &wire.Lobby{Capacity: uint32(s.capacity()), Went: s.head.Went, WentAt: s.head.WentAt, Match: s.head.Match}
+	if s.head.CodeGranted {
+		status.Code = s.head.Code
+	}
 	proto.Merge(status, s.shown())
 	return status
 }

@@ -64,8 +64,3 @@ func (s *Step) DeclineMatch(users []string) {
 		}
 	}
 }
-
-// describeOrigin adds a party's destination and a match's pool to a status.
-func (s *Step) describeOrigin(status *wire.Lobby) {
-	status.Went, status.WentAt, status.Match = s.head.Went, s.head.WentAt, s.head.Match
-}

@@ -2,10 +2,7 @@ package seating
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -36,22 +33,13 @@ func (p *passes) set(user string, pass *Pass) {
 }
 
 func (p *passes) restore(rows core.Rows) {
-	rows.Each(p.row(""), p.row("\xff"), func(at core.Row, read func(proto.Message)) bool {
-		p.set(at.ID, &Pass{})
-		read(p.of[at.ID])
-		return true
-	})
+	for at, pass := range core.Scan[Pass](rows, p.row(""), p.row("\xff")) {
+		p.set(at.ID, pass)
+	}
 }
 
 // users returns all users with a pass, in waitlist order.
-func (p *passes) users() []string { return p.sorted(slices.Collect(maps.Keys(p.of))) }
-
-func (p *passes) sorted(users []string) []string {
-	slices.SortFunc(users, func(a, b string) int {
-		return cmp.Or(cmp.Compare(p.of[a].Number, p.of[b].Number), cmp.Compare(a, b))
-	})
-	return users
-}
+func (p *passes) users() []string { return p.where(func(*Pass) bool { return true }) }
 
 // where returns the users whose pass matches, in waitlist order.
 func (p *passes) where(fits func(*Pass) bool) (users []string) {
@@ -60,7 +48,10 @@ func (p *passes) where(fits func(*Pass) bool) (users []string) {
 			users = append(users, user)
 		}
 	}
-	return p.sorted(users)
+	slices.SortFunc(users, func(a, b string) int {
+		return cmp.Or(cmp.Compare(p.of[a].Number, p.of[b].Number), cmp.Compare(a, b))
+	})
+	return users
 }
 
 func (p *passes) deadline() (at int64) {

@@ -61,15 +61,15 @@ func WantsOfType(users []string, seatType string) []Want {
 	return wants
 }
 
-// TakeSeats gives seats that make the users members.
-func (s *Step) TakeSeats(wants []Want) kernel.Reply { return s.GiveSeats(wants, Taken, 0) }
+// unsatisfied returns a copy of wants without the users who have a seat that is more than reserved.
+func (l *Lobby) unsatisfied(wants []Want) []Want {
+	return slices.DeleteFunc(slices.Clone(wants), func(w Want) bool { return l.HasSeat(w.User) && !l.reserved(w.User) })
+}
 
 // GiveSeats gives seats in a state to distinct users: to all of them, or to none. The seats expire at until, unless
 // that is 0. A user's reserved seat is reused, and a user with any other seat keeps it unchanged.
 func (s *Step) GiveSeats(wants []Want, state string, until int64) kernel.Reply {
-	wants = slices.DeleteFunc(slices.Clone(wants), func(w Want) bool {
-		return s.seats[w.User] != nil && !s.reserved(w.User)
-	})
+	wants = s.unsatisfied(wants)
 	for i, w := range wants {
 		wants[i].Type = cmp.Or(w.Type, s.seats[w.User].GetShown().GetType())
 	}
