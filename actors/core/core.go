@@ -2,7 +2,10 @@
 // nothing, so that a new kind of actor needs no other.
 package core
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Key names a user: its application (tenant) and its id there.
 type Key struct{ App, User string }
@@ -21,6 +24,11 @@ type Edge struct {
 
 // Conn returns the connection with an ID on this edge process.
 func (e Edge) Conn(id uint64) Conn { return Conn{e.Name, e.Incarnation, id} }
+
+// Compare orders edge processes by name, and then by incarnation.
+func (e Edge) Compare(other Edge) int {
+	return cmp.Or(cmp.Compare(e.Name, other.Name), cmp.Compare(e.Incarnation, other.Incarnation))
+}
 
 // Conn names one live socket: the edge process that holds it and its number there.
 type Conn struct {

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -65,12 +66,8 @@ type Remote struct {
 
 // NewRemote makes ends that are down. Up brings them up when there is a stream; Close frees them.
 func NewRemote(cfg RemoteConfig) *Remote {
-	if cfg.Queue == 0 {
-		cfg.Queue = 64 << 20
-	}
-	if cfg.Log == nil {
-		cfg.Log = slog.Default()
-	}
+	cfg.Queue = cmp.Or(cfg.Queue, 64<<20)
+	cfg.Log = cmp.Or(cfg.Log, slog.Default())
 	all, stop := context.WithCancel(context.Background())
 	r := &Remote{cfg: cfg, stop: stop}
 	r.ctx, r.down = context.WithCancel(all)

@@ -44,39 +44,21 @@ func (r *Room) loseConn(p *place, c core.Cause, grace time.Duration) {
 func (r *Room) beginGrace(p *place, until time.Time) {
 	r.endGrace(p) // a goodbye may come with a grace of its own
 	p.lost, p.until = true, until
-	heap.Push(&r.lost, p)
+	r.lost.Put(p)
 }
 
 func (r *Room) endGrace(p *place) {
-	if p.lost {
-		p.lost = false
-		heap.Remove(&r.lost, p.heapIndex)
-	}
+	p.lost = false
+	r.lost.Remove(p)
 }
 
-// graces is a heap of places, ordered by the end of their grace period.
-type graces []*place
-
-func (g graces) Len() int { return len(g) }
-
-func (g graces) Less(i, j int) bool {
-	return cmp.Or(g[i].until.Compare(g[j].until), bySession(g[i], g[j])) < 0
+// Before orders the places in Room.lost by the end of their grace period.
+func (p *place) Before(other *place) bool {
+	return cmp.Or(p.until.Compare(other.until), bySession(p, other)) < 0
 }
 
-func (g graces) Swap(i, j int) {
-	g[i], g[j] = g[j], g[i]
-	g[i].heapIndex, g[j].heapIndex = i, j
-}
-
-func (g *graces) Push(x any) {
-	p := x.(*place)
-	p.heapIndex, *g = len(*g), append(*g, p)
-}
-
-func (g *graces) Pop() any {
-	*g = slices.Delete(*g, len(*g)-1, len(*g))
-	return nil
-}
+// Place returns the position in Room.lost, for core.Heap.
+func (p *place) Place() *int32 { return &p.heapIndex }
 
 func bySession(a, b *place) int {
 	return cmp.Or(cmp.Compare(a.session, b.session), cmp.Compare(a.user, b.user))

@@ -206,9 +206,7 @@ func (r *Room) unsubscribe(p *place) {
 
 // addSubscribers adds n to an edge node's subscriber count.
 func (r *Room) addSubscribers(e core.Edge, n int) {
-	i, ok := slices.BinarySearchFunc(r.edges, e, func(s subscribers, e core.Edge) int {
-		return compareEdges(s.edge, e)
-	})
+	i, ok := slices.BinarySearchFunc(r.edges, e, func(s subscribers, e core.Edge) int { return s.edge.Compare(e) })
 	if !ok {
 		r.edges = slices.Insert(r.edges, i, subscribers{edge: e})
 	}
@@ -219,8 +217,4 @@ func (r *Room) addSubscribers(e core.Edge, n int) {
 
 func (r *Room) subscribed(e core.Edge) bool {
 	return slices.ContainsFunc(r.edges, func(s subscribers) bool { return s.edge == e })
-}
-
-func compareEdges(a, b core.Edge) int {
-	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Incarnation, b.Incarnation))
 }

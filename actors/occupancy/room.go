@@ -20,8 +20,8 @@ type Room struct {
 	places           map[holder]*place
 	members          map[string]*member // by user: occupants, and those whose leave is not published yet
 	visible          int
-	restricted       int    // visible occupants with a Sight
-	lost             graces // places in their grace period
+	restricted       int               // visible occupants with a Sight
+	lost             core.Heap[*place] // places in their grace period
 	edges            []subscribers
 	typists          []typist
 	connected        map[string]int  // connected places, by user
@@ -53,7 +53,7 @@ type place struct {
 	lost      bool
 	connected bool
 	until     time.Time // with lost
-	heapIndex int       // with lost
+	heapIndex int32     // with lost
 	reason    core.Reason
 }
 

@@ -1,6 +1,7 @@
 package occupancy
 
 import (
+	"cmp"
 	"time"
 
 	"muster/actors/core"
@@ -27,22 +28,16 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	set(&c.Occupants, 200)
-	set(&c.Places, 4000)
-	set(&c.Info, 1024)
-	set(&c.Names, 5000)
-	set(&c.Page, 500)
-	set(&c.Coalesce, 100*time.Millisecond)
-	set(&c.GraceGone, 5*time.Second)
-	set(&c.GraceSilence, 15*time.Second)
-	set(&c.GraceDrain, 60*time.Second)
+	c.Occupants = cmp.Or(c.Occupants, 200)
+	c.Places = cmp.Or(c.Places, 4000)
+	c.Info = cmp.Or(c.Info, 1024)
+	c.Names = cmp.Or(c.Names, 5000)
+	c.Page = cmp.Or(c.Page, 500)
+	c.Coalesce = cmp.Or(c.Coalesce, 100*time.Millisecond)
+	c.GraceGone = cmp.Or(c.GraceGone, 5*time.Second)
+	c.GraceSilence = cmp.Or(c.GraceSilence, 15*time.Second)
+	c.GraceDrain = cmp.Or(c.GraceDrain, 60*time.Second)
 	return c
-}
-
-func set[T int | time.Duration](v *T, def T) {
-	if *v == 0 {
-		*v = def
-	}
 }
 
 // Input is an input of Room.Step.

@@ -84,13 +84,9 @@ func (u *User) bind(now int64, i int, a *Attach, out *Output) Reply {
 	if s.id == a.Session {
 		minute = max(minute, s.minute)
 	}
-	grace := int32(-1)
-	if a.Grace >= 0 {
-		grace = int32(min(a.Grace, u.cfg.MaxGraceInactive).Milliseconds())
-	}
 	*s = session{
 		id: a.Session, device: s.device, conn: a.Conn, attempt: a.Attempt, class: a.Class,
-		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: grace, minute: minute,
+		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace), minute: minute,
 	}
 	s.set(flagAway, away)
 	s.set(flagInactive, a.Inactive)

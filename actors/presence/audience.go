@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"cmp"
 	"errors"
 	"math/bits"
 	"slices"
@@ -49,12 +50,7 @@ func NewAudience(rules ...FieldRule) (*Audience, error) {
 	return base.with(rules, nil, nil, nil), nil
 }
 
-func (c *Config) audience() *Audience {
-	if c.Audience != nil {
-		return c.Audience
-	}
-	return defaultAudience
-}
+func (c *Config) audience() *Audience { return cmp.Or(c.Audience, defaultAudience) }
 
 // check names what is wrong with a rule.
 func (r *FieldRule) check(most int) string {
@@ -222,9 +218,7 @@ func (u *User) Friends() (friends []string) {
 			friends = append(friends, r.other)
 		}
 	}
-	return slices.DeleteFunc(friends, func(other string) bool {
-		return a.relations.of(other).bits&(RelationBlocked|RelationBlockedBy) != 0
-	})
+	return slices.DeleteFunc(friends, a.blocks)
 }
 
 // hidden are the fields that nobody may see.

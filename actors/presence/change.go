@@ -1,6 +1,9 @@
 package presence
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // takeReport takes over what an activation shows now.
 func (s *Shard) takeReport(now int64, in StepReport, out *Effects) {
@@ -204,10 +207,7 @@ func (s *Shard) remask(now int64, u *watchedUser, out *Effects) {
 		return
 	}
 	slices.SortFunc(all, func(a, b changed) int {
-		if a.edge != b.edge {
-			return int(a.edge) - int(b.edge)
-		}
-		return compareKeys(Key{User: a.name}, Key{User: b.name})
+		return cmp.Or(cmp.Compare(a.edge, b.edge), cmp.Compare(a.name, b.name))
 	})
 	s.version++
 	u.version = s.version

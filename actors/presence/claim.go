@@ -194,9 +194,5 @@ func (c *claim) held() HeldClaim {
 }
 
 func (h *HeldClaim) claim() claim {
-	c := claim{Claim: h.Claim, at: h.At.UnixMilli()}
-	if !h.Until.IsZero() {
-		c.until = h.Until.UnixMilli()
-	}
-	return c
+	return claim{Claim: h.Claim, until: milli(h.Until), at: h.At.UnixMilli()}
 }

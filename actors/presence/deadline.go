@@ -1,16 +1,16 @@
 package presence
 
-import "time"
+import (
+	"time"
+
+	"muster/actors/core"
+)
 
 // Deadline is the earliest time at which Step must be called with Tick even if no other
 // input arrives; false when nothing is pending.
 func (u *User) Deadline() (at time.Time, ok bool) {
 	var first int64
-	due := func(t int64) {
-		if t != 0 && (first == 0 || t < first) {
-			first = t
-		}
-	}
+	due := func(t int64) { first = core.Earlier(first, t) }
 	for i := range u.sessions {
 		switch s := &u.sessions[i]; s.phase() {
 		case inGrace:
@@ -84,11 +84,7 @@ func (u *User) changes() time.Time {
 		return time.Time{}
 	}
 	var first int64
-	due := func(t int64) {
-		if t != 0 && (first == 0 || t < first) {
-			first = t
-		}
-	}
+	due := func(t int64) { first = core.Earlier(first, t) }
 	claims := m.claims
 	if m.hiddenView != nil {
 		claims = m.hiddenView.claims

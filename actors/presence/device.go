@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -104,9 +105,7 @@ func (u *User) setDevice(now int64, in *SetDevice, out *Output) Reply {
 		if i < 0 {
 			return notAttached
 		}
-		if id == "" {
-			id = u.sessions[i].device
-		}
+		id = cmp.Or(id, u.sessions[i].device)
 	}
 	if !validID(id) || len(in.Provider) > maxProvider || len(in.Token) > maxToken || (in.Token != "") != (in.Provider != "") {
 		return bad("device: requires an ID, and both or neither of provider (max 32 bytes) and token (max 4 KiB)")

@@ -1,6 +1,9 @@
 package presence
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // edge is what the shard knows of one edge process.
 type edge struct {
@@ -224,10 +227,7 @@ func (s *Shard) announceOne(now int64, e *edge, in *Announce, out *Effects) {
 // replaceSessions tells each user what the edge holds of it, also those it held before
 // and does no longer.
 func (s *Shard) replaceSessions(e *edge, out *Effects) {
-	keys := e.keys()
-	for k := range e.hearing.sessions {
-		keys = append(keys, k)
-	}
+	keys := slices.AppendSeq(e.keys(), maps.Keys(e.hearing.sessions))
 	for _, k := range slices.Compact(sorted(keys)) {
 		u := s.user(k)
 		sessions := e.hearing.sessions[k]

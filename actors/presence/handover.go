@@ -71,10 +71,8 @@ func (u *User) takeHandover(now int64, in *Handover) {
 			continue
 		}
 		s := session{id: a.Session, device: a.Device, jti: a.JTI, client: a.Client, conn: a.Conn, attempt: a.Attempt,
-			off: min(h.Since.UnixMilli(), now), end: until, iat: a.IssuedAt, grace: -1, class: a.Class, cause: h.Cause}
-		if a.Grace >= 0 {
-			s.grace = int32(min(a.Grace, u.cfg.MaxGraceInactive).Milliseconds())
-		}
+			off: min(h.Since.UnixMilli(), now), end: until, iat: a.IssuedAt, class: a.Class, cause: h.Cause,
+			grace: u.cfg.requestedGrace(a.Grace)}
 		s.set(flagAway, a.Away)
 		s.set(flagInactive, a.Inactive)
 		u.touch(&s, a.ActiveAt.UnixMilli(), now)

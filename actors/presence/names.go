@@ -70,10 +70,3 @@ func (n *Names) Release(id uint32) {
 		n.free = append(n.free, id)
 	}
 }
-
-// Len is the number of names in use.
-func (n *Names) Len() int {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return len(n.ids)
-}

@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -22,10 +23,7 @@ type waiter struct {
 
 // notifyWhen passes the wish on to whom it is about.
 func (u *User) notifyWhen(in *NotifyWhen, out *Output) Reply {
-	ttl := in.TTL
-	if ttl == 0 {
-		ttl = defaultNotifyTTL
-	}
+	ttl := cmp.Or(in.TTL, defaultNotifyTTL)
 	if !validID(in.User) || ttl < minOutboxTTL || ttl > maxOutboxTTL {
 		return bad("notify_when: requires a user and a ttl of 10s to 720h")
 	}

@@ -210,10 +210,7 @@ func (s *Shard) Verdicts(k Key, w Watcher) []Verdict {
 func (a *Audience) verdict(i int, owner string, w Watcher, reciprocal Mask) Verdict {
 	v := Verdict{Field: fieldNames[i]}
 	bit := Mask(1) << i
-	granted := false
-	for _, g := range a.grants {
-		granted = granted || g.To == w.User && g.Fields&bit != 0
-	}
+	granted := slices.ContainsFunc(a.grants, func(g HeldGrant) bool { return g.To == w.User && g.Fields&bit != 0 })
 	rel := a.relations.of(w.User).bits
 	switch {
 	case owner == w.User:

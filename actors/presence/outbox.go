@@ -1,9 +1,12 @@
 package presence
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
+
+	"muster/actors/core"
 )
 
 // Bounds of an outbox.
@@ -44,7 +47,6 @@ type heldEntry struct {
 	collapse  string
 	size      int32
 	class     Urgency
-	typ       EntryType
 	anyDevice bool
 }
 
@@ -80,13 +82,7 @@ func (o *outbox) trimmed() uint64 {
 // after is the index of the first entry behind an offset.
 func (o *outbox) after(offset uint64) int {
 	i, _ := slices.BinarySearchFunc(o.entries, offset+1, func(h heldEntry, at uint64) int {
-		switch {
-		case h.offset < at:
-			return -1
-		case h.offset > at:
-			return 1
-		}
-		return 0
+		return cmp.Compare(h.offset, at)
 	})
 	return i
 }
@@ -182,9 +178,7 @@ func published(sender string, k Known, again bool) Reply {
 
 // checkPublish fills in the ttl and names what is wrong.
 func (u *User) checkPublish(in *Publish) Reply {
-	if in.TTL == 0 {
-		in.TTL = u.cfg.OutboxTTL
-	}
+	in.TTL = cmp.Or(in.TTL, u.cfg.OutboxTTL)
 	switch {
 	case in.Sender != "" && !validID(in.Sender):
 		return bad("sender: must be 1 to 128 bytes")
@@ -258,9 +252,7 @@ func (u *User) store(now int64, in *Publish, out *Output) EntryPut {
 	}
 	o.entries = append(o.entries, h)
 	o.bytes += len(in.Body)
-	if o.until == 0 || h.until < o.until {
-		o.until = h.until
-	}
+	o.until = core.Earlier(o.until, h.until)
 	o.sweepStale(out)
 	return e
 }
@@ -268,7 +260,7 @@ func (u *User) store(now int64, in *Publish, out *Output) EntryPut {
 func (e *Entry) held() heldEntry {
 	return heldEntry{
 		offset: e.Offset, until: milli(e.Until), wakes: milli(e.Wakes()), sender: e.Sender, clientID: e.ClientID, collapse: e.Collapse,
-		size: int32(e.Size), class: e.Class, typ: e.Type, anyDevice: e.AnyDevice,
+		size: int32(e.Size), class: e.Class, anyDevice: e.AnyDevice,
 	}
 }
 
@@ -294,9 +286,7 @@ func (o *outbox) drop(why GapReason, out *Output, which func(*heldEntry) bool) (
 	for _, h := range o.entries {
 		if !which(&h) {
 			kept, last = append(kept, h), false
-			if o.until == 0 || h.until < o.until {
-				o.until = h.until
-			}
+			o.until = core.Earlier(o.until, h.until)
 			continue
 		}
 		dropped = append(dropped, h)
@@ -325,12 +315,7 @@ func (o *outbox) drop(why GapReason, out *Output, which func(*heldEntry) bool) (
 
 // note adds a gap, and joins the oldest ones if there are too many.
 func (o *outbox) note(g Gap) {
-	i, _ := slices.BinarySearchFunc(o.gaps, g.From, func(x Gap, from uint64) int {
-		if x.From < from {
-			return -1
-		}
-		return 1
-	})
+	i, _ := slices.BinarySearchFunc(o.gaps, g.From, func(x Gap, from uint64) int { return cmp.Compare(x.From, from) })
 	o.gaps = slices.Insert(o.gaps, i, g)
 	for j := max(i-1, 0); j+1 < len(o.gaps) && j <= i+1; {
 		if a, b := o.gaps[j], o.gaps[j+1]; a.Reason == b.Reason && a.To+1 >= b.From {

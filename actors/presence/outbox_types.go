@@ -1,17 +1,16 @@
 package presence
 
-import "time"
+import (
+	"encoding/binary"
+	"time"
+)
 
 // ID is a client id: a UUIDv7 or ULID, which both begin with a time.
 type ID [16]byte
 
 // Time is when the id was made.
 func (id ID) Time() time.Time {
-	var ms int64
-	for _, b := range id[:6] {
-		ms = ms<<8 | int64(b)
-	}
-	return time.UnixMilli(ms).UTC()
+	return time.UnixMilli(int64(binary.BigEndian.Uint64(id[:8]) >> 16)).UTC()
 }
 
 // Position is how far a device has read: every entry of the epoch up to Offset. Epoch 0:

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"muster/actors/core"
 )
 
 // Restore folds stored records, in any order, into a fresh activation. The user is
@@ -213,9 +215,7 @@ func (o *outbox) restored(records []Record) {
 	}
 	for _, h := range o.entries {
 		o.bytes += int(h.size)
-		if o.until == 0 || h.until < o.until {
-			o.until = h.until
-		}
+		o.until = core.Earlier(o.until, h.until)
 	}
 	o.trimGaps()
 }

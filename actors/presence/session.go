@@ -1,8 +1,8 @@
 package presence
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"muster/clients/wire"
 )
@@ -323,13 +323,7 @@ func (u *User) superseded(s *session, a *Attach) bool {
 
 // kick ends sessions by device, by id, or all.
 func (u *User) kick(now int64, k *Kick, out *Output) Reply {
-	order := CloseConn{Code: k.Close, Reason: k.Reason}
-	if order.Code == 0 {
-		order.Code = CloseRevoked
-	}
-	if order.Reason == "" {
-		order.Reason = "kicked"
-	}
+	order := CloseConn{Code: cmp.Or(k.Close, CloseRevoked), Reason: cmp.Or(k.Reason, "kicked")}
 	if n := u.endAll(now, Kicked, order, out, func(s *session) bool {
 		return (k.Device == "" || wire.OfDevice(s.device, k.Device)) && (k.Session == "" || s.id == k.Session)
 	}); n == 0 {
@@ -354,22 +348,9 @@ func (u *User) endAll(now int64, why Cause, order CloseConn, out *Output, which 
 }
 
 func insertEdge(edges []Edge, e Edge) []Edge {
-	i, found := slices.BinarySearchFunc(edges, e, compareEdges)
+	i, found := slices.BinarySearchFunc(edges, e, Edge.Compare)
 	if found {
 		return edges
 	}
 	return slices.Insert(edges, i, e)
-}
-
-func compareEdges(a, b Edge) int {
-	if c := strings.Compare(a.Name, b.Name); c != 0 {
-		return c
-	}
-	switch {
-	case a.Incarnation < b.Incarnation:
-		return -1
-	case a.Incarnation > b.Incarnation:
-		return 1
-	}
-	return 0
 }

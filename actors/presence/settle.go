@@ -1,5 +1,11 @@
 package presence
 
+import (
+	"hash/fnv"
+	"maps"
+	"slices"
+)
+
 // leaveBarrier takes an edge off the barrier: it has announced, or is dead.
 func (s *Shard) leaveBarrier(now int64, e Edge, out *Effects) {
 	delete(s.silent, e)
@@ -37,11 +43,7 @@ func (s *Shard) settle(now int64, out *Effects) {
 		grace = s.cfg.PresumeDrain
 	}
 	until := s.lapsed + grace.Milliseconds()
-	var keys []Key
-	for k := range s.expected {
-		keys = append(keys, k)
-	}
-	for _, k := range sorted(keys) {
+	for _, k := range slices.SortedFunc(maps.Keys(s.expected), compareKeys) {
 		u := s.user(k)
 		if u.live > 0 {
 			s.reap(u)
@@ -59,15 +61,19 @@ func (s *Shard) settle(now int64, out *Effects) {
 	}
 	s.silent, s.presumedAt = s.barrier, now
 	s.expected, s.barrier, s.handedOver, s.unheard = nil, nil, nil, nil
-	keys = keys[:0]
+	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.owesAnswer }) {
+		s.resolve(now, s.users[k], out)
+	}
+}
+
+// keysWhere returns the sorted keys of the matching users.
+func (s *Shard) keysWhere(matches func(*watchedUser) bool) (keys []Key) {
 	for k, u := range s.users {
-		if u.owesAnswer {
+		if matches(u) {
 			keys = append(keys, k)
 		}
 	}
-	for _, k := range sorted(keys) {
-		s.resolve(now, s.users[k], out)
-	}
+	return sorted(keys)
 }
 
 // presumeEvery is less than the grace of a presumed session.
@@ -83,13 +89,7 @@ func (s *Shard) presumeSilent(now int64, out *Effects) {
 		return
 	}
 	s.presumedAt = now
-	var keys []Key
-	for k, u := range s.users {
-		if u.presumed {
-			keys = append(keys, k)
-		}
-	}
-	for _, k := range sorted(keys) {
+	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.presumed }) {
 		s.send(s.users[k], Presume{instant(now + s.cfg.Presume.Milliseconds())}, out)
 	}
 }
@@ -115,13 +115,7 @@ func (s *Shard) cluster(now int64, in Cluster, out *Effects) {
 	if was || !s.storm {
 		return
 	}
-	var keys []Key
-	for k, u := range s.users {
-		if u.detached > 0 {
-			keys = append(keys, k)
-		}
-	}
-	for _, k := range sorted(keys) {
+	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.detached > 0 }) {
 		s.extend(s.users[k], out)
 	}
 }
@@ -135,13 +129,9 @@ func (s *Shard) extend(u *watchedUser, out *Effects) {
 
 // hash is FNV-1a.
 func hash(k Key) uint64 {
-	h := uint64(14695981039346656037)
-	for _, s := range [...]string{k.App, "\x00", k.User} {
-		for i := range len(s) {
-			h = (h ^ uint64(s[i])) * 1099511628211
-		}
-	}
-	return h
+	h := fnv.New64a()
+	h.Write([]byte(k.App + "\x00" + k.User))
+	return h.Sum64()
 }
 
 // noteLost counts sessions that were lost in the second of at, or takes back those that have returned.

@@ -1,9 +1,12 @@
 package presence
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
+
+	"muster/actors/core"
 )
 
 // Shard is what one open shard knows of presence. It is not safe for concurrent use.
@@ -152,13 +155,11 @@ func (s *Shard) Deadline() (at time.Time, ok bool) {
 	}
 	for _, e := range s.edges {
 		if e != nil && !e.up {
-			if t := e.downAt + s.cfg.Unreachable.Milliseconds(); first == 0 || t < first {
-				first = t
-			}
+			first = core.Earlier(first, e.downAt+s.cfg.Unreachable.Milliseconds())
 		}
 	}
-	if len(s.expiries) > 0 && (first == 0 || s.expiries[0].until < first) {
-		first = s.expiries[0].until
+	if len(s.expiries) > 0 {
+		first = core.Earlier(first, s.expiries[0].until)
 	}
 	return instant(first), first != 0
 }
@@ -345,12 +346,7 @@ func (s *Shard) pending(u *watchedUser) bool {
 }
 
 // audienceOf is who may see the user.
-func (s *Shard) audienceOf(u *watchedUser) *Audience {
-	if u.audience != nil {
-		return u.audience
-	}
-	return s.cfg.audience()
-}
+func (s *Shard) audienceOf(u *watchedUser) *Audience { return cmp.Or(u.audience, s.cfg.audience()) }
 
 // unsure reports that the application has not said yet who the user's contacts are.
 func (s *Shard) unsure(u *watchedUser) bool { return s.cfg.Graph && s.audienceOf(u).graph == nil }
@@ -390,8 +386,5 @@ func sorted(keys []Key) []Key {
 }
 
 func compareKeys(a, b Key) int {
-	if c := strings.Compare(a.App, b.App); c != 0 {
-		return c
-	}
-	return strings.Compare(a.User, b.User)
+	return cmp.Or(strings.Compare(a.App, b.App), strings.Compare(a.User, b.User))
 }

@@ -92,8 +92,8 @@ func TestNamesAreSharedAndFreed(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if n.Len() != 0 {
-		t.Errorf("%d names are left", n.Len())
+	if len(n.ids) != 0 {
+		t.Errorf("%d names are left", len(n.ids))
 	}
 }
 
@@ -125,8 +125,8 @@ func TestShardForgets(t *testing.T) {
 	}
 	w.unwatch("bob", "e1", "alice")
 	w.drain()
-	if w.names.Len() != 0 {
-		t.Errorf("%d names are left", w.names.Len())
+	if len(w.names.ids) != 0 {
+		t.Errorf("%d names are left", len(w.names.ids))
 	}
 }
 

@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -152,10 +153,7 @@ func (u *User) devices() []DeviceRow {
 		return nil
 	}
 	slices.SortFunc(order[:n], func(a, b Class) int {
-		if minute[a] != minute[b] {
-			return int(int64(minute[b]) - int64(minute[a]))
-		}
-		return int(a) - int(b)
+		return cmp.Or(cmp.Compare(minute[b], minute[a]), cmp.Compare(a, b))
 	})
 	old := u.view.Devices
 	same := len(old) == n
