@@ -27,3 +27,20 @@ func TestRegisterRejectsIncompleteCommands(t *testing.T) {
 		})
 	}
 }
+
+func TestSetRoleRequiresAdmission(t *testing.T) {
+	w := newWorld(t)
+	w.create("bob")
+	s := &Step{}
+	s.Begin(Restore(w.id, w.rows, 1), w.now, &kernel.Input{}, &Env{}, w.rows, &Effects{}, nil)
+	s.CheckAdmission([]string{"cid"})
+	if changes := s.SetRole([]string{"bob", "cid"}, schema.Moderator, 0); len(changes) != 2 {
+		t.Fatalf("a member and an admitted user: %v", changes)
+	}
+	defer func() {
+		if recover() == nil {
+			t.Error("a user became a member without CheckAdmission")
+		}
+	}()
+	s.SetRole([]string{"zoe"}, schema.Ordinary, 0)
+}

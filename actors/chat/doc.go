@@ -14,7 +14,7 @@
 //
 //	Step.appendEntry     appends an entry to the log
 //	Step.Snapshot        returns the room's state to a caller; history.Reader does the same for entries
-//	Step.CheckAdmission  decides whether users can become members; Step.SetRole then makes the change
+//	Step.CheckAdmission  decides whether users can become members; Step.SetRole accepts no others
 //	Step.removeMessage   removes a message that is deleted, erased or expired
 //
 // # Reading order

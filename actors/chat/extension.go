@@ -23,6 +23,8 @@ type Extension interface {
 	// Admit gives seats to users for a *wire.RoomCreate, *wire.RoomAdd or *wire.RoomJoin. It must call
 	// Step.CheckAdmission for them. After a join, CompleteEntry makes them members.
 	Admit(users []string, request proto.Message) kernel.Reply
+	// HasSeated reports whether a user's seat makes them a member. Only Admit can lead to such a seat.
+	HasSeated(user string) bool
 	// Release frees whatever is held for a user who leaves or is removed.
 	Release(user string, banned bool)
 	// CompleteEntry brings members and seats into agreement before an entry about members is appended. It returns

@@ -59,12 +59,21 @@ func (r *Room) maxMembers() int { return int(cmp.Or(r.settings.GetMaxMembers(), 
 func (r *Room) vacancies() int { return max(r.maxMembers()-int(r.head.Members), 0) }
 
 // CheckAdmission is the gate for admitting members. It decides whether all the users can become members, whichever
-// command brings them. A direct room always has room for its two users.
+// command brings them. A direct room always has room for its two users. Call it once, with all new members of the step.
 func (s *Step) CheckAdmission(users []string) kernel.Reply {
 	if len(users) > s.room.vacancies() && !s.room.isDirect() {
 		return kernel.Reject(core.Limit, "the room can have at most %d members", s.room.maxMembers())
 	}
+	s.admitted = users
 	return kernel.Reply{}
+}
+
+// MustBeAdmitted panics unless a user has passed this step's CheckAdmission. The shard then discards the step, so a
+// command that skips the gate admits nobody.
+func (s *Step) MustBeAdmitted(user string) {
+	if !slices.Contains(s.admitted, user) {
+		panic("chat: a new member must pass CheckAdmission")
+	}
 }
 
 // admit passes users through CheckAdmission. In a lobby, it also gives them seats.
@@ -75,8 +84,8 @@ func (s *Step) admit(users []string, request proto.Message) kernel.Reply {
 	return s.CheckAdmission(users)
 }
 
-// SetRole gives users a role, or removes them if the role is NoRole. Every change of membership goes through it. New
-// members must have passed CheckAdmission. bannedUntil is in Unix ms, or 0. Pass the result to LogMembers.
+// SetRole gives users a role, or removes them if the role is NoRole. Every change of membership goes through it. It
+// panics if a new member has not passed CheckAdmission. bannedUntil is in Unix ms, or 0. Pass the result to LogMembers.
 func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (changes []*wire.MemberChange) {
 	for _, user := range users {
 		m := s.Member(user)
@@ -92,7 +101,7 @@ func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (cha
 			s.WriteHead()
 		}
 		m.BannedUntil, m.Asking = bannedUntil, false
-		s.room.assignRole(user, m, role)
+		s.assignRole(user, m, role)
 		s.syncReceipt(user, m)
 		s.Write(schema.MemberRow(user), m)
 		if role < before || bannedUntil != 0 {
@@ -111,13 +120,17 @@ func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (cha
 
 // assignRole updates a user's row and the head for a new role. A new member starts at the next entry, with no unread
 // messages.
-func (r *Room) assignRole(user string, m *schema.Member, role schema.Role) {
-	h := &r.head
+func (s *Step) assignRole(user string, m *schema.Member, role schema.Role) {
+	h := s.head
 	switch {
 	case role == m.Role:
 	case role == schema.NoRole:
 		h.Members--
 	case m.Role == schema.NoRole:
+		// A lobby checks when it gives the seat, which a group may grant in a later step.
+		if !s.extended() || !s.ext.HasSeated(user) {
+			s.MustBeAdmitted(user)
+		}
 		h.Members++
 		h.LastJoin, m.Since = h.Offset+1, h.Offset+1
 		m.Read, m.ReadCount, m.ReadSent = m.Since, h.Count, m.Sent
@@ -137,7 +150,7 @@ func (s *Step) AmendRole(changes []*wire.MemberChange, user string, role schema.
 		return append(changes, s.SetRole([]string{user}, role, 0)...)
 	default:
 		m := s.Member(user)
-		s.room.assignRole(user, m, role)
+		s.assignRole(user, m, role)
 		changes[i].Role = m.RoleName()
 	}
 	return changes

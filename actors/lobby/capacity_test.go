@@ -5,7 +5,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
 
@@ -36,5 +39,23 @@ func TestSeatsAreExact(t *testing.T) {
 	}
 	if said = effects(w.ask("cid", join)).Entries; len(said) != 1 || said[0].Members[0].GetSeat().GetNumber() != 3 {
 		t.Errorf("Cid has come: %v", said)
+	}
+}
+
+func TestSeatsRequireAdmission(t *testing.T) {
+	w := newLobby(t, &wire.LobbySettings{})
+	for name, admit := range map[string]func(*step){
+		"seat": func(s *step) { s.takeSeats([]seating.Want{{User: "bob"}}) },
+		"role": func(s *step) { s.chat.SetRole([]string{"bob"}, schema.Ordinary, 0) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := Restore(w.id, w.rows, 1).newStep(w.now, &kernel.Input{}, w.rows)
+			defer func() {
+				if recover() == nil {
+					t.Error("a user was admitted without CheckAdmission")
+				}
+			}()
+			admit(s)
+		})
 	}
 }

@@ -19,6 +19,9 @@ const seatsPerStep = 500
 // Expects implements chat.Extension.
 func (s *step) Expects(user string) bool { return s.seats() != nil && s.seats().Expects(user) }
 
+// HasSeated implements chat.Extension.
+func (s *step) HasSeated(user string) bool { return s.seats().IsMember(user) }
+
 // Admit implements chat.Extension.
 func (s *step) Admit(users []string, request proto.Message) kernel.Reply {
 	switch join, _ := request.(*wire.RoomJoin); {
@@ -84,8 +87,12 @@ func (s *step) seatCaller(m *wire.RoomJoin) kernel.Reply {
 	return r
 }
 
-// takeSeats gives seats to users who have passed chat.Step.CheckAdmission: to all of them, or to none.
+// takeSeats gives seats to users who have passed chat.Step.CheckAdmission: to all of them, or to none. Every seat that
+// makes its user a member, at once or after a group has granted it, starts here.
 func (s *step) takeSeats(wants []seating.Want) kernel.Reply {
+	for _, w := range wants {
+		s.chat.MustBeAdmitted(w.User)
+	}
 	switch {
 	case len(wants) > seatsPerStep:
 		return kernel.Reject(core.Limit, "one command can add at most %d members to a lobby", seatsPerStep)
