@@ -10,6 +10,11 @@ import (
 // Key names a user: its application (tenant) and its id there.
 type Key struct{ App, User string }
 
+// Compare orders keys by application, and then by ID.
+func (k Key) Compare(other Key) int {
+	return cmp.Or(cmp.Compare(k.App, other.App), cmp.Compare(k.User, other.User))
+}
+
 // Actor names an actor of any kind. Without a kind it is a user, as in all that was stored before others had rows.
 type Actor struct {
 	Kind string

@@ -14,13 +14,13 @@ import (
 	"muster/clients/wire"
 )
 
-// CodeKind is the name of Codes.
-const CodeKind = "code"
+// codeKind is the name of Codes.
+const codeKind = "code"
 
 // Codes is the kind of the actor that knows which lobby owns a code. Its ID is the code. A lobby picks a random code,
 // requests it from that actor, and shows it only after it is granted.
 var Codes = &kernel.Kind{
-	Name: CodeKind, ByRoom: true, Messages: []proto.Message{&seating.Message{}},
+	Name: codeKind, ByRoom: true, Messages: []proto.Message{&seating.Message{}},
 	Restore: func(string, core.Rows, uint64) kernel.Actor { return &codeActor{} },
 }
 
@@ -58,7 +58,7 @@ func newCode(random uint64) string {
 
 // sendToCode requests a code, or frees it.
 func (s *step) sendToCode(code string, request bool) {
-	s.chat.Out.Send(CodeKind, code, &seating.Message{What: &seating.Message_Code{Code: request}})
+	s.chat.Out.Send(codeKind, code, &seating.Message{What: &seating.Message_Code{Code: request}})
 }
 
 // requestedCode returns the lobby's code, whether or not it has been granted, or "".

@@ -29,11 +29,11 @@ func (w *codeWorld) step(of core.Actor, in *kernel.Input) kernel.Output {
 	if w.rows[of] == nil {
 		w.rows[of] = actorstest.Table{}
 	}
-	restore := map[string]*kernel.Kind{chat.RoomKind: Rooms, CodeKind: Codes}[of.Kind].Restore
+	restore := map[string]*kernel.Kind{chat.RoomKind: Rooms, codeKind: Codes}[of.Kind].Restore
 	out := restore(of.User, w.rows[of], 0).Step(time.Unix(1e9, 0), in, w.rows[of])
 	w.rows[of].Put(out.Writes)
 	for _, t := range out.Messages {
-		if t.To.Kind == chat.RoomKind || t.To.Kind == CodeKind {
+		if t.To.Kind == chat.RoomKind || t.To.Kind == codeKind {
 			w.tells = append(w.tells, sentTell{t, of.User})
 		}
 	}
@@ -53,7 +53,7 @@ func (w *codeWorld) ask(room string, c *wire.Command) kernel.Output {
 }
 
 func (w *codeWorld) holder(code string) string {
-	return CodeOwner(w.rows[core.Actor{Kind: CodeKind, Key: core.Key{User: code}}])
+	return CodeOwner(w.rows[core.Actor{Kind: codeKind, Key: core.Key{User: code}}])
 }
 
 var createWithCode = &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{

@@ -14,7 +14,7 @@ func TestSessionOfAnotherUserIsAnotherPlace(t *testing.T) {
 	ann, bob := subscriber("ann", "1", "a"), subscriber("bob", "1", "a")
 	r.Step(now, ann)
 	r.Step(now, Leave{User: "ann", Session: "1", Conn: ann.Conn, Cause: core.Gone})
-	if reply := r.Step(now, bob).Reply; reply.Code != OK || reply.Count != 2 {
+	if reply := r.Step(now, bob).Reply; reply.Code != core.OK || reply.Count != 2 {
 		t.Fatalf("while ann has her grace: %+v", reply)
 	}
 	r.Step(now.Add(time.Minute), Tick{})

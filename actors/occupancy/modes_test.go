@@ -91,7 +91,7 @@ func (s *sim) observe(in Input, out Output) {
 		return
 	}
 	reply := out.Reply
-	if reply.Code != OK || len(reply.Occupants) > growing.Occupants+growing.Page {
+	if reply.Code != core.OK || len(reply.Occupants) > growing.Occupants+growing.Page {
 		s.fail("out of bounds: an enter is answered with %+v", reply)
 	}
 	if p := s.model.seats[e.Session]; p.Subscribe {

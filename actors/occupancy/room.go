@@ -192,13 +192,13 @@ func (r *Room) checkEnter(in Enter) *Reply {
 	}
 	switch {
 	case in.User == "" || in.Session == "" || !in.Occupy && !in.Subscribe:
-		return &Reply{Code: BadRequest, Message: "enter requires a user, a session, and occupy or subscribe"}
+		return &Reply{Code: core.BadRequest, Message: "enter requires a user, a session, and occupy or subscribe"}
 	case len(in.Info) > r.cfg.Info:
-		return &Reply{Code: Limit, Message: fmt.Sprintf("info must be at most %d bytes", r.cfg.Info)}
+		return &Reply{Code: core.Limit, Message: fmt.Sprintf("info must be at most %d bytes", r.cfg.Info)}
 	case p == nil && len(r.places) >= places:
-		return &Reply{Code: Limit, Message: fmt.Sprintf("a room can have at most %d sessions", places)}
+		return &Reply{Code: core.Limit, Message: fmt.Sprintf("a room can have at most %d sessions", places)}
 	case !r.cfg.Grows && in.Occupy && (m == nil || len(m.places) == 0) && r.visible >= r.cfg.Occupants:
-		return &Reply{Code: Limit, Message: fmt.Sprintf("a room can have at most %d occupants", r.cfg.Occupants)}
+		return &Reply{Code: core.Limit, Message: fmt.Sprintf("a room can have at most %d occupants", r.cfg.Occupants)}
 	}
 	return nil
 }
@@ -321,7 +321,7 @@ func (r *Room) setState(m *member, s core.State, v core.Version, hidden bool, si
 // fillReply adds the occupants to the reply to an Enter or a List.
 func (r *Room) fillReply(in Input, reply *Reply) {
 	list, lists := in.(List)
-	if _, enters := in.(Enter); !lists && (!enters || reply.Code != OK) {
+	if _, enters := in.(Enter); !lists && (!enters || reply.Code != core.OK) {
 		return
 	}
 	reply.Version, reply.Count = r.listVersion()

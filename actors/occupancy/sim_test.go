@@ -226,8 +226,8 @@ func (s *sim) step(in Input) Output {
 		s.bug.after(s.room, was, &out)
 	}
 	fmt.Fprintf(&s.trace, "%v %T%+v\n%s", s.now.Sub(start), in, in, render(out))
-	s.model.apply(s.now, in, out.Reply != nil && out.Reply.Code != OK)
-	if e, ok := in.(Enter); ok && out.Reply.Code == OK {
+	s.model.apply(s.now, in, out.Reply != nil && out.Reply.Code != core.OK)
+	if e, ok := in.(Enter); ok && out.Reply.Code == core.OK {
 		p := s.model.seats[e.Session]
 		p.InfoAt = out.Reply.InfoAt // as the edge announces it later
 		s.model.seats[e.Session] = p
@@ -252,7 +252,7 @@ func (s *sim) replicate(in Input, out Output) {
 			}
 		}
 	}
-	if e, ok := in.(Enter); ok && out.Reply.Code == OK && e.Subscribe {
+	if e, ok := in.(Enter); ok && out.Reply.Code == core.OK && e.Subscribe {
 		s.snapshot(e.Conn.Holder(), out.Reply)
 	}
 	for e := range s.replicas {

@@ -192,7 +192,7 @@ func render(out Output) string {
 		}
 	}
 	if r := out.Reply; r != nil {
-		if r.Code != OK {
+		if r.Code != core.OK {
 			fmt.Fprintf(&b, "refused %d: %s\n", r.Code, r.Message)
 			return b.String()
 		}

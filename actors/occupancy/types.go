@@ -146,18 +146,9 @@ type Occupant struct {
 	Same      bool        // in an update: only Sight has changed
 }
 
-// Code is the result of a command.
-type Code uint8
-
-const (
-	OK Code = iota
-	BadRequest
-	Limit // a bound was reached; the message names it
-)
-
 // Reply answers Enter, Leave and List.
 type Reply struct {
-	Code      Code
+	Code      core.Code
 	Message   string
 	Version   uint64
 	Mode      Mode

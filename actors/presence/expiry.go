@@ -8,7 +8,7 @@ type expiryHeap = core.Heap[*watchedUser]
 
 func (u *watchedUser) Place() *int32 { return &u.heapIndex }
 func (u *watchedUser) Before(v *watchedUser) bool {
-	return u.until < v.until || u.until == v.until && compareKeys(u.key, v.key) < 0
+	return u.until < v.until || u.until == v.until && u.key.Compare(v.key) < 0
 }
 
 // setExpiry says when what a user without activation shows ends by itself; Unix ms, 0: never.

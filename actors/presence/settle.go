@@ -43,7 +43,7 @@ func (s *Shard) settle(now int64, out *Effects) {
 		grace = s.cfg.PresumeDrain
 	}
 	until := s.lapsed + grace.Milliseconds()
-	for _, k := range slices.SortedFunc(maps.Keys(s.expected), compareKeys) {
+	for _, k := range slices.SortedFunc(maps.Keys(s.expected), Key.Compare) {
 		u := s.user(k)
 		if u.live > 0 {
 			s.reap(u)

@@ -3,7 +3,6 @@ package presence
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/actors/core"
@@ -381,10 +380,6 @@ func (s *Shard) maskOf(u *watchedUser, w Watcher, was Mask) Mask {
 
 // sorted brings keys into one order.
 func sorted(keys []Key) []Key {
-	slices.SortFunc(keys, compareKeys)
+	slices.SortFunc(keys, Key.Compare)
 	return keys
-}
-
-func compareKeys(a, b Key) int {
-	return cmp.Or(strings.Compare(a.App, b.App), strings.Compare(a.User, b.User))
 }

@@ -17,10 +17,7 @@ func EncodeCounters(c Counters) []byte {
 
 // DecodeCounters reads the counters.
 func DecodeCounters(v []byte) (c Counters, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return c, err
-	}
+	r := codec.NewReader(v)
 	c.Transfers, c.Events = r.Uvarint(), r.Uvarint()
 	return c, r.End()
 }
@@ -35,10 +32,7 @@ func EncodeFloor(f Floor) []byte {
 
 // DecodeFloor reads a floor.
 func DecodeFloor(v []byte) (f Floor, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return f, err
-	}
+	r := codec.NewReader(v)
 	f.Generation, f.Seq = r.Uvarint(), r.Uvarint()
 	return f, r.End()
 }
@@ -48,10 +42,7 @@ func EncodeCursor(seq uint64) []byte { return codec.AppendUvarint([]byte{codec.B
 
 // DecodeCursor reads the webhook's cursor.
 func DecodeCursor(v []byte) (seq uint64, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return 0, err
-	}
+	r := codec.NewReader(v)
 	seq = r.Uvarint()
 	return seq, r.End()
 }

@@ -1,7 +1,6 @@
 package shard
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -188,7 +187,7 @@ func (n *Node) downlink(e core.Edge) link.Downlink { return (*n.downlinks.Load()
 
 // edges returns the edge nodes that have a link, sorted.
 func (n *Node) edges() []core.Edge {
-	return slices.SortedFunc(maps.Keys(*n.downlinks.Load()), compareEdges)
+	return slices.SortedFunc(maps.Keys(*n.downlinks.Load()), core.Edge.Compare)
 }
 
 // linkedEdges is like edges, but waits for a change that is being posted to the shards.
@@ -214,17 +213,13 @@ func (n *Node) awaitedEdges() (edges []core.Edge, all bool) {
 		}
 	}
 	edges = slices.DeleteFunc(edges, func(e core.Edge) bool { return !n.gone[e].IsZero() })
-	slices.SortFunc(edges, compareEdges)
+	slices.SortFunc(edges, core.Edge.Compare)
 	return slices.Compact(edges), all
 }
 
 // isDraining reports whether an edge node is draining, or did so recently.
 func (n *Node) isDraining() bool {
 	return n.clock.Now().UnixMilli()-n.drained.Load() < n.cfg.AfterDrain.Milliseconds()
-}
-
-func compareEdges(a, b core.Edge) int {
-	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Incarnation, b.Incarnation))
 }
 
 // run is the node's loop. It expires leases, and once a second sends beats and the storm guard's counts.

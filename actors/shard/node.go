@@ -54,7 +54,8 @@ type Config struct {
 	EventsKept time.Duration
 	// OnEvents is called when a shard has committed new events.
 	OnEvents func(shard uint32)
-	// ExpandEvent fills in an event that is stored as a reference to another row. It is called from any goroutine.
+	// ExpandEvent fills in an event that is stored as a reference to another row. It is called from any goroutine,
+	// and is required if events are read.
 	ExpandEvent func(store Store, shard uint32, e *link.Event) error
 
 	Lease       time.Duration // of an edge node, renewed by each beat; default 5 s

@@ -67,15 +67,15 @@ type uncommittedRow struct {
 
 // Status is a snapshot of a Storage.
 type Status struct {
-	Seq, Durable, LogIndex                       uint64
-	InFlight, Submitted, Queues, UncommittedRows int
-	NodeBytes                                    int64 // of commands in flight, over all shards
-	Full                                         bool
+	Seq, LogIndex                     uint64
+	InFlight, Queues, UncommittedRows int
+	NodeBytes                         int64 // of commands in flight, over all shards
+	Full                              bool
 }
 
 // Status returns the state of the shard's writes.
 func (st *Storage) Status() Status {
-	return Status{st.seq, st.durable, st.index, len(st.inFlight), st.submitted, len(st.queues), len(st.uncommitted),
+	return Status{st.seq, st.index, len(st.inFlight), len(st.queues), len(st.uncommitted),
 		st.shard.node.bytesInFlight.all.Load(), st.full}
 }
 

@@ -91,13 +91,8 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	}
 }
 
-var noEffects lobby.Effects
-
 func effectsOf(step *shard.DurableStep) *lobby.Effects {
-	if e, ok := step.Out.Effects.(*lobby.Effects); ok {
-		return e
-	}
-	return &noEffects
+	return kernel.EffectsOf[lobby.Effects](&step.Out)
 }
 
 func (h *host) index(step *shard.DurableStep, writes []row.Write) (all []row.Write, force bool) {
@@ -131,13 +126,8 @@ func (h *host) finish(step *shard.DurableStep, reply *link.Acted) func() {
 		h.cfg.Stats.Lobbies[c].Add(1)
 	}
 	if reply != nil && e.FullForAll { // lets the edge node reject the joins of all other users itself
-		step.Actor.(*lobby.Room).EachExpected(func(user string) {
-			reply.Inside = append(reply.Inside,
-				link.Mark(user))
-		})
-	}
-	if e == &noEffects && pushes == nil {
-		return nil
+		room := step.Actor.(*lobby.Room)
+		room.EachExpected(func(user string) { reply.Inside = append(reply.Inside, link.Mark(user)) })
 	}
 	return func() {
 		h.Chat.Publish(k, pushes, &e.Effects)

@@ -50,8 +50,7 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 		Kind: match.UserSeats, Owner: wire.CommandSpec_SEATS, Urgent: true, Finish: h.finishSeats})
 	shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: match.Queues(cfg.Pools), Owner: wire.CommandSpec_QUEUE, Urgent: true, Propose: h.recordTickets,
-		Admit: func(_ core.Key, in *kernel.Input) (link.Code,
-			string) {
+		Admit: func(_ core.Key, in *kernel.Input) (link.Code, string) {
 			return s.Storage.Admit(DiskNeed(in.Command))
 		},
 		Prepare: func(step *shard.DurableStep, _ time.Time) { step.In.Env = new(lobbyhost.PartyOf(step)) },
@@ -69,9 +68,7 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 }
 
 func (h *host) finishSeats(step *shard.DurableStep, _ *link.Acted) func() {
-	if e, ok := step.Out.Effects.(*match.Effects); ok {
-		h.cfg.GroupViolations.Add(uint64(e.GroupViolations))
-	}
+	h.cfg.GroupViolations.Add(uint64(kernel.EffectsOf[match.Effects](&step.Out).GroupViolations))
 	return h.users.Publisher(step.Key, step.Pushes())
 }
 

@@ -76,7 +76,7 @@ func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) {
 	}
 	if c := cause.GetRoom(); c.GetCall() != 0 && out.Reply != nil {
 		reply := encodeReply(c, out.Reply)
-		if r.channel != nil && c.GetEnter() != nil && out.Reply.Code == occupancy.OK {
+		if r.channel != nil && c.GetEnter() != nil && out.Reply.Code == core.OK {
 			reply.GetRoom().Last = r.cachedEvent(now)
 		}
 		s.Send(shard.Sender(cause), reply)

@@ -1,7 +1,6 @@
 package occupancyhost
 
 import (
-	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -121,8 +120,7 @@ func (h *Host) applyAnnouncement(e core.Edge, all *link.Announce, now time.Time)
 			r.send(occupancy.Announce{Edge: e}, nil)
 		}
 	}
-	byKey := func(a, b core.Key) int { return cmp.Or(cmp.Compare(a.App, b.App), cmp.Compare(a.User, b.User)) }
-	for _, k := range slices.SortedFunc(maps.Keys(places), byKey) {
+	for _, k := range slices.SortedFunc(maps.Keys(places), core.Key.Compare) {
 		if r := h.activate(k, now); r != nil {
 			r.send(occupancy.Announce{Edge: e, Places: h.checkPlaces(e, k, places[k], now)}, nil)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -120,9 +121,7 @@ func (u *user) completeInput(in presence.Input, now time.Time) (presence.Input, 
 		in.Push = u.host.On.PushEnabled()
 		return in, nil
 	case presence.Purge:
-		if in.Epoch == 0 {
-			in.Epoch = newEpoch()
-		}
+		in.Epoch = cmp.Or(in.Epoch, newEpoch())
 		return in, nil
 	}
 	return in, nil
@@ -160,13 +159,7 @@ func (u *user) oldestID(sender string, after presence.ID, now time.Time) (id pre
 }
 
 // newEpoch returns a random epoch, which is never 0.
-func newEpoch() uint64 {
-	for {
-		if n := rand.Uint64(); n != 0 {
-			return n
-		}
-	}
-}
+func newEpoch() uint64 { return 1 + rand.Uint64N(math.MaxUint64) }
 
 // OutboxState is the document that describes a user's outbox and devices.
 type OutboxState struct {

@@ -23,8 +23,8 @@ const (
 	bitInput // of who is online, last seen is the last input
 )
 
-// EncodeProfile returns the value of a profile.
-func EncodeProfile(p Profile) []byte {
+// encodeProfile returns the value of a profile.
+func encodeProfile(p Profile) []byte {
 	var flags byte
 	if p.More {
 		flags |= bitMore
@@ -45,10 +45,7 @@ func EncodeProfile(p Profile) []byte {
 
 // DecodeProfile reads a profile.
 func DecodeProfile(v []byte) (p Profile, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return p, err
-	}
+	r := codec.NewReader(v)
 	flags := r.Byte()
 	p.More = flags&bitMore != 0
 	if p.Marked = flags&bitMarked != 0; !p.Marked {
@@ -60,8 +57,8 @@ func DecodeProfile(v []byte) (p Profile, err error) {
 	p.Marker.LastSeen = core.FromMillis(seen)
 	p.Marker.LastConnected = core.FromMillis(seen + r.Varint())
 	p.Marker.Since = core.FromMillis(seen + r.Varint())
-	if m := &p.Marker; m.Online &&
-		flags&bitInput == 0 { // the first release kept when the user was seen before coming online
+	// The first release stored when the user was last seen before coming online.
+	if m := &p.Marker; m.Online && flags&bitInput == 0 {
 		m.LastSeen = m.Since
 	}
 	return p, r.End()
@@ -78,10 +75,7 @@ func encodeOutbox(o presence.OutboxSet) []byte {
 }
 
 func decodeOutbox(_ presence.RecordRow, v []byte) (o presence.OutboxSet, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return o, err
-	}
+	r := codec.NewReader(v)
 	o.Epoch = r.Uint64()
 	o.Head, o.Trimmed = r.Uvarint(), r.Uvarint()
 	for len(r.Rest) > 0 {
@@ -96,10 +90,7 @@ func encodePosition(c presence.CursorSet) []byte {
 }
 
 func decodePosition(at presence.RecordRow, v []byte) (c presence.CursorSet, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return c, err
-	}
+	r := codec.NewReader(v)
 	c.Device, c.Epoch = at.ID, r.Uint64()
 	c.Offset, c.Seen = r.Uvarint(), uint32(r.Uvarint())
 	return c, r.End()
@@ -113,10 +104,7 @@ func encodeDedupe(d presence.DedupeSet) []byte {
 
 // DecodeDedupe reads a dedupe row.
 func DecodeDedupe(v []byte) (*presence.Known, error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return nil, err
-	}
+	r := codec.NewReader(v)
 	k := &presence.Known{Epoch: r.Uint64(), Digest: r.Uint64(), Offset: r.Uvarint()}
 	k.At = core.FromMillis(r.Varint())
 	return k, r.End()
@@ -165,10 +153,7 @@ func decodeEntry(at presence.RecordRow, v []byte) (presence.Record, error) {
 
 // DecodeEntry reads an outbox entry. The body is not copied, nor is it in the record.
 func DecodeEntry(offset uint64, v []byte) (put presence.EntryPut, body []byte, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return put, nil, err
-	}
+	r := codec.NewReader(v)
 	e := &put.Entry
 	e.Offset = offset
 	e.Type, e.Class = presence.EntryType(r.Byte()), presence.Urgency(r.Byte())
@@ -191,8 +176,8 @@ func DecodeEntry(offset uint64, v []byte) (put presence.EntryPut, body []byte, e
 		}
 	}
 	e.Size = len(r.Rest)
-	if r.Bad {
-		return put, nil, codec.ErrDamaged
+	if err := r.Err(); err != nil {
+		return put, nil, err
 	}
 	return put, r.Rest, nil
 }
@@ -202,10 +187,7 @@ func encodeRelation(r presence.RelationSet) []byte {
 }
 
 func decodeRelation(at presence.RecordRow, v []byte) (s presence.RelationSet, err error) {
-	r, err := codec.NewReader(v)
-	if err != nil {
-		return s, err
-	}
+	r := codec.NewReader(v)
 	s.Other, s.Relation = at.ID, presence.Relation(r.Byte())
 	s.Asked, s.Heard = r.Uvarint(), r.Uvarint()
 	return s, r.End()

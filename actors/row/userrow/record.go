@@ -84,7 +84,7 @@ func (p *Profile) Append(w []row.Write, k presence.Key, records []presence.Recor
 		p.note(r, &to)
 		w = appendRecord(w, k, r, &to)
 		if _, marked := r.(presence.Marker); marked || p.More && !was.More {
-			w = append(w, row.Put(row.ProfileKey(k), EncodeProfile(*p)))
+			w = append(w, row.Put(row.ProfileKey(k), encodeProfile(*p)))
 		}
 		if e, ok := r.(presence.EntryPut); ok && e.Indexed {
 			continue

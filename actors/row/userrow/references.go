@@ -1,6 +1,8 @@
 package userrow
 
 import (
+	"slices"
+
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/internal/codec"
@@ -24,17 +26,7 @@ func Names(key, value []byte, user string) (holder []byte, names, last bool) {
 }
 
 func audienceNames(m *row.Audience, user string) bool {
-	for _, r := range m.GetRules() {
-		for _, id := range r.GetUsers() {
-			if id == user {
-				return true
-			}
-		}
-	}
-	for _, t := range m.GetGrants() {
-		if t.GetTo() == user {
-			return true
-		}
-	}
-	return false
+	lists := func(r *row.Audience_Rule) bool { return slices.Contains(r.GetUsers(), user) }
+	grants := func(g *row.Audience_Grant) bool { return g.GetTo() == user }
+	return slices.ContainsFunc(m.GetRules(), lists) || slices.ContainsFunc(m.GetGrants(), grants)
 }

@@ -47,8 +47,8 @@ func TestGoldenValues(t *testing.T) {
 		{"entry key", EntryKey(ann, 258), `"u\x04acme\x03annz\x00\x00\x00\x00\x00\x00\x01\x02"`},
 		{"entries from", Entries(ann, 1, 2).From, `"u\x04acme\x03annz\x00\x00\x00\x00\x00\x00\x00\x01"`},
 		{"entries to", Entries(ann, 1, 2).To, `"u\x04acme\x03annz\x00\x00\x00\x00\x00\x00\x00\x02\x00"`},
-		{"profile", EncodeProfile(p), `"\x01\x0f\x02\x80\xa0\xab\xfe\xf9b\xc0\xa9\a\xff\xb9\xb7\x03"`},
-		{"no marker", EncodeProfile(Profile{More: true}), `"\x01\x02"`},
+		{"profile", encodeProfile(p), `"\x01\x0f\x02\x80\xa0\xab\xfe\xf9b\xc0\xa9\a\xff\xb9\xb7\x03"`},
+		{"no marker", encodeProfile(Profile{More: true}), `"\x01\x02"`},
 		{"outbox", encodeOutbox(presence.OutboxSet{Epoch: 7, Head: 300, Trimmed: 2,
 			Gaps: []presence.Gap{{From: 1, To: 2, Reason: presence.GapExpired}}}),
 			`"\x01\x00\x00\x00\x00\x00\x00\x00\a\xac\x02\x02\x01\x02\x01"`},
@@ -69,7 +69,7 @@ func TestGoldenValues(t *testing.T) {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}
 	}
-	if n := len(EncodeProfile(p)); n > 24 {
+	if n := len(encodeProfile(p)); n > 24 {
 		t.Errorf("a profile takes %d bytes", n)
 	}
 }
@@ -342,7 +342,7 @@ func TestReadBack(t *testing.T) {
 // The first release kept of who is online when the user was seen before: it had input when it came, at least.
 func TestFirstProfile(t *testing.T) {
 	since := time.UnixMilli(1_700_000_000_000).UTC()
-	old := EncodeProfile(Profile{Marked: true,
+	old := encodeProfile(Profile{Marked: true,
 		Marker: presence.Marker{Online: true, LastSeen: since.Add(-time.Hour), Since: since}})
 	old[1] &^= bitInput
 	if p, err := DecodeProfile(old); err != nil || !p.Marker.LastSeen.Equal(since) {
@@ -462,7 +462,7 @@ func FuzzDecode(f *testing.F) {
 		_, _ = row.ParseFloor(key)
 		_, _ = row.ParseID(key)
 		if p, err := DecodeProfile(v); err == nil {
-			if again, err := DecodeProfile(EncodeProfile(p)); err != nil || again != p {
+			if again, err := DecodeProfile(encodeProfile(p)); err != nil || again != p {
 				t.Errorf("profile %+v, again %+v", p, again)
 			}
 		}

@@ -70,24 +70,35 @@ func AppendVarint(b []byte, n int64) []byte { return binary.AppendVarint(b, n) }
 // AppendText appends a string and its length to a value.
 func AppendText(b []byte, s string) []byte { return append(AppendUvarint(b, uint64(len(s))), s...) }
 
-// Reader reads a value that is not a message.
-type Reader struct{ packed.Reader }
-
-// NewReader returns a reader of the bytes after a value's version.
-func NewReader(v []byte) (*Reader, error) {
-	rest, err := Open(v)
-	return &Reader{packed.Reader{Rest: rest}}, err
+// Reader reads the fields of a value in order. After an error they are all zero, so check only Err or End, last.
+type Reader struct {
+	packed.Reader
+	openErr error
 }
 
-// Text reads what AppendText wrote.
+// NewReader checks the version of a value and returns a reader for its fields.
+func NewReader(v []byte) *Reader {
+	rest, err := Open(v)
+	return &Reader{packed.Reader{Rest: rest}, err}
+}
+
+// Text reads what AppendText has written.
 func (r *Reader) Text() string { return string(r.Bytes()) }
 
-// End returns an error unless the value was read completely and without a fault.
-func (r *Reader) End() error {
-	if !r.Done() {
+// Err returns an error if the value has an unsupported version or lacks a field that was read.
+func (r *Reader) Err() error {
+	if r.openErr == nil && r.Bad {
 		return ErrDamaged
 	}
-	return nil
+	return r.openErr
+}
+
+// End is like Err, and also requires that the whole value was read.
+func (r *Reader) End() error {
+	if !r.Done() && r.openErr == nil {
+		return ErrDamaged
+	}
+	return r.openErr
 }
 
 // Empty returns the value of a row that consists of its key.
