@@ -65,13 +65,17 @@ func (s *Step) CheckAdmission(users []string) kernel.Reply {
 		return kernel.Reject(core.Limit, "the room can have at most %d members", s.room.maxMembers())
 	}
 	s.admitted = users
+	if !slices.IsSorted(users) {
+		s.admitted = slices.Clone(users)
+		slices.Sort(s.admitted)
+	}
 	return kernel.Reply{}
 }
 
 // MustBeAdmitted panics unless a user has passed this step's CheckAdmission. The shard then discards the step, so a
 // command that skips the gate admits nobody.
 func (s *Step) MustBeAdmitted(user string) {
-	if !slices.Contains(s.admitted, user) {
+	if _, admitted := slices.BinarySearch(s.admitted, user); !admitted {
 		panic("chat: a new member must pass CheckAdmission")
 	}
 }

@@ -52,7 +52,7 @@ type Step struct {
 	time    time.Time
 	command *registration // nil if the command is unknown
 
-	admitted      []string          // the users who have passed CheckAdmission
+	admitted      []string          // the users who have passed CheckAdmission, sorted
 	previousNamed []uint64          // Entry.PreviousNamed of the next entry
 	keepRejection bool              // see KeepRejection
 	fetchRequired bool              // not all subscribers may see the new entries
