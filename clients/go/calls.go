@@ -52,12 +52,7 @@ func (c *Client) Unwatch(ctx context.Context, users ...string) error {
 	removed := c.view.unwatch(users)
 	for len(removed) > 0 {
 		part := chunk(removed)
-		snap := c.view.snapshot(nil)
-		if err := c.call(ctx, watchRemove(part), func(r *wire.Reply) bool {
-			answer := r.GetWatch()
-			snap.part(answer.GetPresences(), answer.GetPending(), answer.GetDone())
-			return answer.GetDone()
-		}); err != nil {
+		if err := c.call(ctx, watchRemove(part), c.view.snapshot(nil).applyReply); err != nil {
 			return err
 		}
 		removed = removed[len(part):]

@@ -106,10 +106,7 @@ func (g *Growing) change(f func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	f()
-	select {
-	case g.more <- struct{}{}:
-	default:
-	}
+	signal(g.more)
 }
 
 // Write appends to the text. It returns an error if an earlier chunk failed.
@@ -141,15 +138,14 @@ type Later struct {
 // Scheduled returns this user's scheduled messages, earliest first.
 func (c *Client) Scheduled(ctx context.Context) (list []Later, err error) {
 	cmd := &wire.Command{Method: &wire.Command_Scheduled{Scheduled: &wire.Scheduled{}}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) {
-		for _, l := range r.GetScheduled().GetMessages() {
-			m := l.GetSend()
-			list = append(list, Later{Failed: l.Failed, Draft: Draft{
-				Room: m.GetRoom(), ID: m.GetClientId(), Body: json.RawMessage(m.GetBody()), Preview: m.GetPreview(),
-				ReplyTo: m.GetReplyTo(), Mentions: m.GetMentions(), Due: instant(m.GetDue()),
-			}})
-		}
-	})
+	reply, err := c.Commands().sendIdempotent(ctx, cmd)
+	for _, l := range reply.GetScheduled().GetMessages() {
+		m := l.GetSend()
+		list = append(list, Later{Failed: l.Failed, Draft: Draft{
+			Room: m.GetRoom(), ID: m.GetClientId(), Body: json.RawMessage(m.GetBody()), Preview: m.GetPreview(),
+			ReplyTo: m.GetReplyTo(), Mentions: m.GetMentions(), Due: instant(m.GetDue()),
+		}})
+	}
 	return list, err
 }
 

@@ -90,8 +90,7 @@ func (c *Client) declare(token string) (*declaration, *wire.Command) {
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
 	}
 	if c.o.Grace != nil {
-		ms := uint64(max(*c.o.Grace, 0).Milliseconds())
-		connect.GraceMs = &ms
+		connect.GraceMs = new(uint64(max(*c.o.Grace, 0).Milliseconds()))
 	}
 	if c.outbox != nil {
 		connect.Outbox = c.outbox.declare()
@@ -222,13 +221,7 @@ func (c *Client) watchCommand(ids []string) (*wire.Command, func(*wire.Reply) bo
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	snap := c.view.snapshot(ids)
-	cmd := &wire.Command{Method: &wire.Command_Watch{Watch: &wire.Watch{Add: ids}}}
-	return cmd, func(r *wire.Reply) bool {
-		answer := r.GetWatch()
-		snap.part(answer.GetPresences(), answer.GetPending(), answer.GetDone())
-		return answer.GetDone()
-	}
+	return &wire.Command{Method: &wire.Command_Watch{Watch: &wire.Watch{Add: ids}}}, c.view.snapshot(ids).applyReply
 }
 
 func watchRemove(ids []string) *wire.Command {

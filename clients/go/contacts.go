@@ -3,6 +3,7 @@ package muster
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"muster/clients/wire"
@@ -78,11 +79,9 @@ func (c *Client) block(ctx context.Context, users []string, change func([]string
 		return err
 	}
 	var over *Error // some had no room; the others were done
-	for len(users) > 0 {
-		part := users[:min(len(users), wire.MaxBlock)]
-		users = users[len(part):]
+	for part := range slices.Chunk(users, wire.MaxBlock) {
 		_, err := c.Commands().Block(ctx, change(part))
-		if e := (*Error)(nil); errors.As(err, &e) && len(e.Users) > 0 {
+		if e, ok := errors.AsType[*Error](err); ok && len(e.Users) > 0 {
 			if over != nil {
 				e.Users = append(over.Users, e.Users...)
 			}
@@ -115,7 +114,7 @@ func (c *Client) EndNotifyWhen(ctx context.Context, user string) error {
 // days. It retries until the token has been removed from any previous user.
 func (c *Client) RegisterPush(ctx context.Context, provider, token string) error {
 	cmd := &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{Provider: provider, Token: token}}}
-	return c.persist(ctx, cmd, func(*wire.Reply) {})
+	return errOf(c.Commands().sendIdempotent(ctx, cmd))
 }
 
 // ForgetDevice unregisters this device from push and from the outbox, so that entries stop waiting for it. Call it

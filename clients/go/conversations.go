@@ -40,10 +40,11 @@ func conversation(m *wire.Conversation) Conversation {
 func (c *Client) Conversations(ctx context.Context) (list []Conversation, err error) {
 	for ask, more := (&wire.Conversations{}), true; more; {
 		cmd := &wire.Command{Method: &wire.Command_Conversations{Conversations: ask}}
-		var page *wire.ConversationsReply
-		if err := c.persist(ctx, cmd, func(r *wire.Reply) { page = r.GetConversations() }); err != nil {
+		reply, err := c.Commands().sendIdempotent(ctx, cmd)
+		if err != nil {
 			return nil, err
 		}
+		page := reply.GetConversations()
 		for _, m := range page.GetConversations() {
 			list = append(list, conversation(m))
 			ask = &wire.Conversations{Before: m.At}
@@ -60,13 +61,16 @@ func (c *Client) Conversations(ctx context.Context) (list []Conversation, err er
 func (c *Client) Read(ctx context.Context, room string, offset uint64) (left Conversation, err error) {
 	c.input()
 	cmd := &wire.Command{Method: &wire.Command_Read{Read: &wire.Read{Room: room, Offset: offset}}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) { left = conversation(r.GetRead()) })
-	if err == nil && c.list != nil {
+	reply, err := c.Commands().sendIdempotent(ctx, cmd)
+	if err != nil {
+		return Conversation{}, err
+	}
+	if c.list != nil {
 		if known, _ := c.list.Get(room); known.Marked {
 			err = c.ChangeConversation(ctx, room, ConversationChange{Marked: new(false)})
 		}
 	}
-	return left, err
+	return conversation(reply.GetRead()), err
 }
 
 // ConversationChange holds new settings for a conversation. Nil fields keep their current value.
@@ -79,8 +83,7 @@ type ConversationChange struct {
 func (c *Client) ChangeConversation(ctx context.Context, room string, k ConversationChange) error {
 	m := &wire.ConversationSet{Room: room, Hidden: k.Hidden, Marked: k.Marked}
 	if k.MutedUntil != nil {
-		until := unixMs(*k.MutedUntil)
-		m.MutedUntil = &until
+		m.MutedUntil = new(unixMs(*k.MutedUntil))
 	}
-	return c.persist(ctx, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}}, func(*wire.Reply) {})
+	return errOf(c.Commands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}}))
 }

@@ -1,6 +1,10 @@
 package muster
 
-import "context"
+import (
+	"context"
+	"iter"
+	"sync"
+)
 
 // feed is one reader's place in a changing table: the keys it has still to look at, and
 // what it saw last of each. Changes not read yet of one key become one. The table's owner
@@ -22,13 +26,13 @@ func (f *feed[V]) add(key string) {
 	}
 	f.queued[key] = true
 	f.queue = append(f.queue, key)
-	f.rouse()
+	signal(f.wake)
 }
 
-// rouse wakes the reader.
-func (f *feed[V]) rouse() {
+// signal wakes the goroutine that waits on a channel with a buffer of one. It never blocks.
+func signal(wake chan<- struct{}) {
 	select {
-	case f.wake <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
 }
@@ -56,5 +60,46 @@ func (f *feed[V]) await(ctx context.Context, done <-chan struct{}) bool {
 		return false
 	case <-done:
 		return false
+	}
+}
+
+// feedSet holds the feeds of all readers of one table.
+type feedSet[V any] map[*feed[V]]struct{}
+
+// notify tells every reader that the row with this key has changed.
+func (s feedSet[V]) notify(key string) {
+	for f := range s {
+		f.add(key)
+	}
+}
+
+// iterateChanges iterates over a table's changes until ctx ends or done is closed. mu guards the table and its feeds.
+// keys lists the current rows and is called with mu held. next returns a feed's next change and locks mu itself.
+func iterateChanges[V, C any](
+	ctx context.Context, done <-chan struct{}, mu *sync.Mutex, feeds feedSet[V],
+	keys func() []string, next func(*feed[V]) (C, bool),
+) iter.Seq[C] {
+	return func(yield func(C) bool) {
+		f := newFeed[V]()
+		mu.Lock()
+		for _, key := range keys() {
+			f.add(key)
+		}
+		feeds[f] = struct{}{}
+		mu.Unlock()
+		defer func() {
+			mu.Lock()
+			delete(feeds, f)
+			mu.Unlock()
+		}()
+		for {
+			change, ok := next(f)
+			if ok && (ctx.Err() != nil || !yield(change)) {
+				return
+			}
+			if !ok && !f.await(ctx, done) {
+				return
+			}
+		}
 	}
 }

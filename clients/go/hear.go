@@ -33,8 +33,8 @@ func (l *ConversationList) Messages(
 	return func(yield func(RoomMessage, error) bool) {
 		h := &hearing{feed: newFeed[Position]()}
 		l.mu.Lock()
-		for _, c := range l.all() {
-			h.add(c.Room)
+		for _, room := range l.roomIDs() {
+			h.add(room)
 		}
 		l.hearings[h] = struct{}{}
 		l.mu.Unlock()
@@ -115,7 +115,7 @@ func (h *hearing) take(m *wire.RoomMessage) {
 		}
 		h.drop(len(h.waiting))
 	}
-	h.rouse()
+	signal(h.wake)
 }
 
 // look has the log of a room read, which has what waits, too.

@@ -22,7 +22,7 @@ type ConversationList struct {
 	rows  map[string]*listed
 	clock uint64   // counts what is pushed, to tell what came after a question was sent
 	ask   []string // rooms to be asked how they stand, as soon as mu is free
-	feeds map[*feed[Conversation]]struct{}
+	feeds feedSet[Conversation]
 
 	hearings map[*hearing]struct{}
 	unacked  map[string]uint64 // by room
@@ -44,7 +44,7 @@ type listed struct {
 
 func newList(c *Client) *ConversationList {
 	return &ConversationList{
-		c: c, rows: map[string]*listed{}, feeds: map[*feed[Conversation]]struct{}{}, hearings: map[*hearing]struct{}{},
+		c: c, rows: map[string]*listed{}, feeds: feedSet[Conversation]{}, hearings: map[*hearing]struct{}{},
 		unacked: map[string]uint64{},
 	}
 }
@@ -86,29 +86,15 @@ type ListChange struct {
 // Changes iterates over the list's changes until ctx ends or the client stops. It starts with an Enter for each
 // conversation, most recently active first. Unconsumed changes to one conversation are merged.
 func (l *ConversationList) Changes(ctx context.Context) iter.Seq[ListChange] {
-	return func(yield func(ListChange) bool) {
-		f := newFeed[Conversation]()
-		l.mu.Lock()
-		for _, c := range l.all() {
-			f.add(c.Room)
-		}
-		l.feeds[f] = struct{}{}
-		l.mu.Unlock()
-		defer func() {
-			l.mu.Lock()
-			delete(l.feeds, f)
-			l.mu.Unlock()
-		}()
-		for {
-			change, ok := l.next(f)
-			if ok && (ctx.Err() != nil || !yield(change)) {
-				return
-			}
-			if !ok && !f.await(ctx, l.c.closed) {
-				return
-			}
-		}
+	return iterateChanges(ctx, l.c.closed, &l.mu, l.feeds, l.roomIDs, l.next)
+}
+
+// roomIDs returns the IDs of the user's conversations, most recently active first. l.mu is held.
+func (l *ConversationList) roomIDs() (ids []string) {
+	for _, c := range l.all() {
+		ids = append(ids, c.Room)
 	}
+	return ids
 }
 
 func (l *ConversationList) next(f *feed[Conversation]) (ListChange, bool) {
@@ -192,7 +178,7 @@ func (q *listing) page(m *wire.ConversationsReply) {
 		maps.DeleteFunc(l.rows, func(room string, r *listed) bool {
 			gone := !q.seen[room] && r.told <= q.sent
 			if gone {
-				l.changed(room)
+				l.feeds.notify(room)
 			}
 			return gone
 		})
@@ -223,13 +209,13 @@ func (l *ConversationList) push(push *wire.Push) {
 	for _, t := range push.GetTicks() {
 		r := l.row(t.Room)
 		r.Ticks = r.Ticks.risen(t)
-		l.changed(r.Room)
+		l.feeds.notify(r.Room)
 	}
 	for _, v := range push.GetConversations() {
 		r := l.row(v.Room)
 		if v.Gone {
 			*r = listed{Conversation: Conversation{Room: v.Room}, told: l.clock}
-			l.changed(v.Room)
+			l.feeds.notify(v.Room)
 			continue
 		}
 		if v.Settings != nil {
@@ -246,7 +232,7 @@ func (l *ConversationList) push(push *wire.Push) {
 // keeps takes how the user keeps a conversation.
 func (l *ConversationList) keeps(r *listed, m *wire.ConversationSettings) {
 	r.MutedUntil, r.Hidden, r.Marked = instant(m.GetMutedUntil()), m.GetHidden(), m.GetMarked()
-	l.changed(r.Room)
+	l.feeds.notify(r.Room)
 }
 
 // stands takes how a room stands for the user, from a push or in an answer that may be older than what was pushed. said
@@ -277,7 +263,7 @@ func (l *ConversationList) stands(r *listed, m *wire.Conversation, said uint64) 
 		}
 	}
 	r.Conversation, r.known = now, true
-	l.changed(r.Room)
+	l.feeds.notify(r.Room)
 }
 
 // said takes a new entry of a room's log.
@@ -316,13 +302,7 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 			r.Mentions++
 		}
 	}
-	l.changed(r.Room)
-}
-
-func (l *ConversationList) changed(room string) {
-	for f := range l.feeds {
-		f.add(room)
-	}
+	l.feeds.notify(r.Room)
 }
 
 // inquire has a room asked how it stands.

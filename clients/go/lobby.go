@@ -232,7 +232,7 @@ func (l *Lobby) Changes(ctx context.Context) iter.Seq2[LobbyChange, error] {
 		if !more {
 			return
 		}
-		if gone := (*Departure)(nil); err == nil || errors.As(err, &gone) {
+		if _, gone := errors.AsType[*Departure](err); err == nil || gone {
 			_, err = l.Await(ctx, func(LobbyState) bool { return false })
 		}
 		yield(LobbyChange{}, err)

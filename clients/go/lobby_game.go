@@ -79,6 +79,6 @@ const usualLease = 30 * time.Second
 // renew keeps the lease of a launch until the lobby refuses that.
 func (l *Lobby) renew(launch string, lease time.Duration) {
 	cmd := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: &Game{Room: l.id, Launch: launch}}}
-	for sleep(l.ctx, cmp.Or(lease, usualLease)/3, nil) && l.c.persist(l.ctx, cmd, func(*wire.Reply) {}) == nil {
+	for sleep(l.ctx, cmp.Or(lease, usualLease)/3, nil) && errOf(l.c.Commands().sendIdempotent(l.ctx, cmd)) == nil {
 	}
 }

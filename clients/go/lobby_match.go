@@ -90,7 +90,7 @@ func (c *Client) joinMatch(ctx context.Context, room string) (*Lobby, error) {
 	if err == nil {
 		return l, nil
 	}
-	if gone := (*Departure)(nil); errors.As(departure(err), &gone) {
+	if _, gone := errors.AsType[*Departure](departure(err)); gone {
 		return nil, nil
 	}
 	return nil, err

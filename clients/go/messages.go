@@ -70,9 +70,7 @@ func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 		}
 		out.Reacted[r.Offset] = reactions(r.Reactions)
 	}
-	if m.Body != "" {
-		out.Body = json.RawMessage(m.Body)
-	}
+	out.Body = optionalJSON(m.Body)
 	for _, c := range m.Members {
 		if out.Members == nil {
 			out.Members = map[string]string{}
@@ -269,8 +267,8 @@ func (c *Client) log(ctx context.Context, room string, after *Position) iter.Seq
 const pageMost = 100
 
 // page reads a part of a room's log. It goes on until there is an answer.
-func (c *Client) page(ctx context.Context, h *wire.History) (page *wire.HistoryReply, err error) {
+func (c *Client) page(ctx context.Context, h *wire.History) (*wire.HistoryReply, error) {
 	cmd := &wire.Command{Method: &wire.Command_History{History: h}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) { page = r.GetHistory() })
-	return page, err
+	reply, err := c.Commands().sendIdempotent(ctx, cmd)
+	return reply.GetHistory(), err
 }

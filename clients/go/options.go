@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -108,30 +109,14 @@ func (b Backoff) random(n int, atLeast time.Duration) time.Duration {
 }
 
 func (o Options) withDefaults() (Options, error) {
-	if o.DeviceID == "" {
-		o.DeviceID = rand.Text()
-	}
-	if o.Class == "" {
-		o.Class = wire.DeviceClass_DEVICE_CLASS_DESKTOP.Name()
-	}
-	if o.Name == "" {
-		o.Name = "muster-go"
-	}
-	if o.Timeout == 0 {
-		o.Timeout = 10 * time.Second
-	}
-	if o.Backoff.Min == 0 {
-		o.Backoff.Min = 200 * time.Millisecond
-	}
-	if o.Backoff.Max == 0 {
-		o.Backoff.Max = 20 * time.Second
-	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
-	if o.HTTPClient == nil {
-		o.HTTPClient = http.DefaultClient
-	}
+	o.DeviceID = cmp.Or(o.DeviceID, rand.Text())
+	o.Class = cmp.Or(o.Class, wire.DeviceClass_DEVICE_CLASS_DESKTOP.Name())
+	o.Name = cmp.Or(o.Name, "muster-go")
+	o.Timeout = cmp.Or(o.Timeout, 10*time.Second)
+	o.Backoff.Min = cmp.Or(o.Backoff.Min, 200*time.Millisecond)
+	o.Backoff.Max = cmp.Or(o.Backoff.Max, 20*time.Second)
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	o.HTTPClient = cmp.Or(o.HTTPClient, http.DefaultClient)
 	switch {
 	case o.Token == "" && o.TokenFunc == nil:
 		return o, errors.New("muster: Options.Token or Options.TokenFunc is required")

@@ -365,19 +365,13 @@ func (o *Outbox) add(d Delivery) {
 	d.Position, d.era = o.lastQueued, o.era
 	o.anyOffset = d.Reset
 	o.queue = append(o.queue, d)
-	select {
-	case o.wake <- struct{}{}:
-	default:
-	}
+	signal(o.wake)
 }
 
 func outboxEntry(e *wire.OutboxEntry) *Entry {
-	d := &Entry{
+	return &Entry{
 		Offset: e.GetOffset(), ID: e.GetClientId(), From: e.GetFrom(), Type: e.GetType(), Class: e.GetClass(),
 		At: instant(e.GetAt()), Expires: instant(e.GetExpiresAt()), CollapseKey: e.GetCollapseKey(),
+		Body: optionalJSON(e.GetBody()),
 	}
-	if e.GetBody() != "" {
-		d.Body = json.RawMessage(e.GetBody())
-	}
-	return d
 }

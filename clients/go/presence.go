@@ -71,9 +71,7 @@ func presence(p *wire.Presence) Presence {
 		LastSeenBucket: p.GetLastSeen().Name(), Reason: p.GetReason().Name(),
 	}
 	copyPresence(&q, p)
-	if p.GetActivity() != "" {
-		q.Activity = json.RawMessage(p.GetActivity())
-	}
+	q.Activity = optionalJSON(p.GetActivity())
 	for _, d := range p.GetDevices() {
 		q.Devices = append(q.Devices, Device{Class: d.GetClass().Name(), State: state(d.GetState())})
 	}
@@ -153,8 +151,7 @@ func (c Claim) message() (*wire.Claim, error) {
 	m := &wire.Claim{State: string(c.State), TtlMs: uint64(max(c.TTL, 0).Milliseconds())}
 	copyMessage(m, &c)
 	if c.Priority != nil {
-		p := uint32(max(*c.Priority, 0))
-		m.Priority = &p
+		m.Priority = new(uint32(max(*c.Priority, 0)))
 	}
 	var err error
 	m.Activity, err = rawJSON(c.Activity)
@@ -165,12 +162,9 @@ func (c Claim) message() (*wire.Claim, error) {
 func claim(c *wire.Claim) Claim {
 	d := Claim{State: State(c.GetState()), TTL: millis(c.GetTtlMs())}
 	copyClaim(&d, c)
-	if c.GetActivity() != "" {
-		d.Activity = json.RawMessage(c.GetActivity())
-	}
+	d.Activity = optionalJSON(c.GetActivity())
 	if c.Priority != nil {
-		p := int(*c.Priority)
-		d.Priority = &p
+		d.Priority = new(int(*c.Priority))
 	}
 	return d
 }
@@ -188,6 +182,14 @@ func rawJSON(v any) (string, error) {
 		return "", errors.New(why)
 	}
 	return string(b), nil
+}
+
+// optionalJSON converts a JSON field of a protocol message. It returns nil if the field is not set.
+func optionalJSON(text string) json.RawMessage {
+	if text == "" {
+		return nil
+	}
+	return json.RawMessage(text)
 }
 
 // Rule defines who can see a field: everyone, contacts, contacts_except, only or nobody.

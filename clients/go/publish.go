@@ -59,15 +59,6 @@ func (c *Client) Publish(ctx context.Context, user string, m Message) (Receipt, 
 	return Receipt{ID: p.ClientId, At: instant(r.GetPublish().GetAt())}, err
 }
 
-// persist is Commands.sendIdempotent with a callback, which runs only on success.
-func (c *Client) persist(ctx context.Context, cmd *wire.Command, done func(*wire.Reply)) error {
-	reply, err := c.Commands().sendIdempotent(ctx, cmd)
-	if err == nil {
-		done(reply)
-	}
-	return err
-}
-
 // retry makes one attempt after the other, each of which may span several sockets, until the outcome is known.
 func (c *Client) retry(ctx context.Context, attempt func(context.Context) error) error {
 	for n := 0; ; n++ {
@@ -89,8 +80,7 @@ func (c *Client) retry(ctx context.Context, attempt func(context.Context) error)
 
 // again tells whether a publish that ended with err should be repeated.
 func again(ctx context.Context, err error) bool {
-	var refused *Error
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*Error](err); ok {
 		return refused.Retryable && refused.Code != wire.CodeOutboxFull
 	}
 	return errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil

@@ -18,10 +18,8 @@ func (t Ticks) risen(m *wire.Ticks) Ticks {
 // Receipts lists the members who have received a message but not read it, and those who have read it.
 func (c *Client) Receipts(ctx context.Context, room string, offset uint64) (delivered, read []string, err error) {
 	cmd := &wire.Command{Method: &wire.Command_Receipts{Receipts: &wire.Receipts{Room: room, Offset: offset}}}
-	err = c.persist(ctx, cmd, func(r *wire.Reply) {
-		delivered, read = r.GetReceipts().GetDelivered(), r.GetReceipts().GetRead()
-	})
-	return delivered, read, err
+	reply, err := c.Commands().sendIdempotent(ctx, cmd)
+	return reply.GetReceipts().GetDelivered(), reply.GetReceipts().GetRead(), err
 }
 
 // got notes that this device has a room up to an offset, and says so at most once a second. l.mu is held.
@@ -57,7 +55,7 @@ func (l *ConversationList) ack() bool {
 	l.acking = len(m.Rooms) > 0
 	l.mu.Unlock()
 	if len(m.Rooms) > 0 {
-		_ = l.c.persist(context.Background(), &wire.Command{Method: &wire.Command_Ack{Ack: m}}, func(*wire.Reply) {})
+		_, _ = l.c.Commands().sendIdempotent(context.Background(), &wire.Command{Method: &wire.Command_Ack{Ack: m}})
 	}
 	return len(m.Rooms) > 0
 }

@@ -68,7 +68,7 @@ type Room struct {
 	count   int
 	err     error
 	left    bool
-	feeds   map[*feed[Occupant]]struct{}
+	feeds   feedSet[Occupant]
 
 	mode      RoomMode
 	recounted chan struct{} // closed when count or mode may have changed
@@ -77,7 +77,7 @@ type Room struct {
 
 func newRoom(c *Client, o RoomOptions) *Room {
 	return &Room{c: c, name: o.Room, o: &o, before: &o, users: map[string]Occupant{}, reasons: map[string]string{},
-		feeds: map[*feed[Occupant]]struct{}{}, recounted: make(chan struct{})}
+		feeds: feedSet[Occupant]{}, recounted: make(chan struct{})}
 }
 
 // Name returns the room's ID.
@@ -114,29 +114,8 @@ func (r *Room) Leave(ctx context.Context) error { return r.c.LeaveRoom(ctx, r.na
 // Changes iterates over occupant changes until ctx ends or the client stops. It starts with an Enter for each occupant.
 // Unconsumed changes to one user are merged.
 func (r *Room) Changes(ctx context.Context) iter.Seq[RoomChange] {
-	return func(yield func(RoomChange) bool) {
-		f := newFeed[Occupant]()
-		r.mu.Lock()
-		for _, user := range slices.Sorted(maps.Keys(r.users)) {
-			f.add(user)
-		}
-		r.feeds[f] = struct{}{}
-		r.mu.Unlock()
-		defer func() {
-			r.mu.Lock()
-			delete(r.feeds, f)
-			r.mu.Unlock()
-		}()
-		for {
-			change, ok := r.next(f)
-			if ok && (ctx.Err() != nil || !yield(change)) {
-				return
-			}
-			if !ok && !f.await(ctx, r.c.closed) {
-				return
-			}
-		}
-	}
+	users := func() []string { return slices.Sorted(maps.Keys(r.users)) }
+	return iterateChanges(ctx, r.c.closed, &r.mu, r.feeds, users, r.next)
 }
 
 func (r *Room) next(f *feed[Occupant]) (RoomChange, bool) {
@@ -259,7 +238,7 @@ func (r *Room) set(m *wire.Occupant) {
 	if r.roll != nil {
 		delete(r.roll.unseen, o.User)
 	}
-	r.changed(o.User)
+	r.feeds.notify(o.User)
 }
 
 func (r *Room) remove(user, reason string) {
@@ -269,13 +248,7 @@ func (r *Room) remove(user, reason string) {
 	} else {
 		clear(r.reasons)
 	}
-	r.changed(user)
-}
-
-func (r *Room) changed(user string) {
-	for f := range r.feeds {
-		f.add(user)
-	}
+	r.feeds.notify(user)
 }
 
 func (r *Room) isLeft() bool {
@@ -285,11 +258,9 @@ func (r *Room) isLeft() bool {
 }
 
 func occupant(m *wire.Occupant) Occupant {
-	o := Occupant{User: m.GetUser(), State: state(m.GetState()), Entered: instant(m.GetEnteredAt())}
-	if m.GetInfo() != "" {
-		o.Info = json.RawMessage(m.GetInfo())
+	return Occupant{
+		User: m.GetUser(), State: state(m.GetState()), Info: optionalJSON(m.GetInfo()), Entered: instant(m.GetEnteredAt()),
 	}
-	return o
 }
 
 // EnterRoom enters a room, and enters it again after each reconnect until LeaveRoom. If the client is already in the
@@ -310,7 +281,7 @@ func (c *Client) EnterRoom(ctx context.Context, o RoomOptions) (*Room, error) {
 	cmd, on := r.entering(&o)
 	if err := c.call(ctx, cmd, on); err != nil {
 		back := c.notEntered(r, &o)
-		if refused := (*Error)(nil); back != nil && !errors.As(err, &refused) {
+		if _, refused := errors.AsType[*Error](err); back != nil && !refused {
 			c.send(back) // as when ctx ended before the answer: the server may have taken it
 		}
 		return nil, err

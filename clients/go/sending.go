@@ -156,9 +156,13 @@ func (c *Client) deliver(ctx context.Context, s *Sending) error {
 		Mentions: s.m.Mentions, Preview: s.m.Preview, Read: s.read, Due: s.due, Open: s.m.Open,
 	}
 	s.mu.Unlock()
-	return c.persist(ctx, &wire.Command{Method: &wire.Command_Send{Send: m}}, func(r *wire.Reply) {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.m.Position, s.m.At = Position{r.GetSend().GetEpoch(), r.GetSend().GetOffset()}, instant(r.GetSend().GetAt())
-	})
+	reply, err := c.Commands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Send{Send: m}})
+	if err != nil {
+		return err
+	}
+	sent := reply.GetSend()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.m.Position, s.m.At = Position{sent.GetEpoch(), sent.GetOffset()}, instant(sent.GetAt())
+	return nil
 }

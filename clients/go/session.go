@@ -36,10 +36,7 @@ func (c *Client) run(s *socket) {
 	for s != nil {
 		select {
 		case <-c.ctx.Done():
-			s.drop(ErrClosed)
-			<-s.done
-			c.lost(s)
-			s = nil
+			s = c.abandon(s)
 		case <-s.done:
 			s = c.redial(s, 0)
 		case move := <-s.moving:

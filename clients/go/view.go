@@ -17,7 +17,7 @@ type View struct {
 	ended map[string]bool   // unwatched since the last connect: their late pushes are not news
 	from  *socket           // whose pushes count; nil while there is no connection
 	clock uint64            // counts pushes, to tell what came after a request was sent
-	feeds map[*feed[Presence]]struct{}
+	feeds feedSet[Presence]
 	done  <-chan struct{}
 
 	follows bool // contacts come and go by themselves; the server says who is watched no longer
@@ -31,7 +31,7 @@ type entry struct {
 }
 
 func newView(done <-chan struct{}) *View {
-	return &View{users: map[string]*entry{}, ended: map[string]bool{}, feeds: map[*feed[Presence]]struct{}{}, done: done}
+	return &View{users: map[string]*entry{}, ended: map[string]bool{}, feeds: feedSet[Presence]{}, done: done}
 }
 
 // Get returns a user's current presence. The state is Unknown if the user is not watched or not yet known, and the
@@ -69,29 +69,8 @@ func (v *View) All() []Presence {
 // each known user. Unconsumed changes to one user are merged. Losing the connection yields no change: use
 // Options.OnConnection for that.
 func (v *View) Changes(ctx context.Context) iter.Seq[Change] {
-	return func(yield func(Change) bool) {
-		f := newFeed[Presence]()
-		v.mu.Lock()
-		for _, user := range slices.Sorted(maps.Keys(v.users)) {
-			f.add(user)
-		}
-		v.feeds[f] = struct{}{}
-		v.mu.Unlock()
-		defer func() {
-			v.mu.Lock()
-			delete(v.feeds, f)
-			v.mu.Unlock()
-		}()
-		for {
-			change, ok := v.next(f)
-			if ok && (ctx.Err() != nil || !yield(change)) {
-				return
-			}
-			if !ok && !f.await(ctx, v.done) {
-				return
-			}
-		}
-	}
+	users := func() []string { return slices.Sorted(maps.Keys(v.users)) }
+	return iterateChanges(ctx, v.done, &v.mu, v.feeds, users, v.next)
 }
 
 func (v *View) next(f *feed[Presence]) (Change, bool) {
@@ -163,7 +142,7 @@ func (v *View) unwatch(ids []string) (removed []string) {
 		removed = append(removed, id)
 		if e.granted = v.follows && e.p.State != Unknown; !e.granted {
 			delete(v.users, id)
-			v.changed(id)
+			v.feeds.notify(id)
 		}
 	}
 	return removed
@@ -272,20 +251,14 @@ func (v *View) apply(m *wire.Presence, answer bool) {
 func (v *View) gone(user string) {
 	if e := v.users[user]; e != nil && e.granted {
 		delete(v.users, user)
-		v.changed(user)
+		v.feeds.notify(user)
 	}
 }
 
 func (v *View) set(e *entry, p Presence) {
 	if !e.p.equal(p) {
 		e.p = p
-		v.changed(p.User)
-	}
-}
-
-func (v *View) changed(user string) {
-	for f := range v.feeds {
-		f.add(user)
+		v.feeds.notify(p.User)
 	}
 }
 
@@ -305,6 +278,13 @@ func (v *View) snapshot(ids []string) *snapshot {
 		s.rest[id] = true
 	}
 	return s
+}
+
+// applyReply applies one reply to a watch command, and reports whether it is the last.
+func (s *snapshot) applyReply(r *wire.Reply) bool {
+	answer := r.GetWatch()
+	s.part(answer.GetPresences(), answer.GetPending(), answer.GetDone())
+	return answer.GetDone()
 }
 
 // part applies one part of the answer. With the last one, who was not named is offline,
