@@ -139,8 +139,7 @@ func claimIn(b *claimRequestBody) *wire.Claim {
 	m := &wire.Claim{Activity: string(b.Activity), TtlMs: uint64(b.TTLMs)}
 	copyClaimIn(m, b)
 	if b.Priority != nil {
-		p := uint32(*b.Priority)
-		m.Priority = &p
+		m.Priority = new(uint32(*b.Priority))
 	}
 	return m
 }
@@ -150,12 +149,8 @@ func (a *API) disconnect(ctx context.Context, in *disconnectRequest) (empty, err
 	if b.DeviceID != "" && b.SessionID != "" {
 		return empty{}, badRequest("body: set device_id or session_id, not both")
 	}
-	code := b.Code
-	if code == 0 {
-		code = uint32(wire.CloseRevoked)
-	}
 	err := a.act(ctx, &link.Act{User: in.ID, What: &link.Act_Kick{Kick: &link.Kick{
-		Device: b.DeviceID, Session: b.SessionID, Reason: b.Reason, Close: code,
+		Device: b.DeviceID, Session: b.SessionID, Reason: b.Reason, Close: cmp.Or(b.Code, uint32(wire.CloseRevoked)),
 	}}})
 	return empty{}, a.Recorded(ctx, actions.Action{What: "disconnect", Target: in.ID, Detail: b.which()}, err)
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -108,9 +109,7 @@ func New(cfg Config) (*API, error) {
 	if cfg.NewEpoch == nil {
 		cfg.NewEpoch = newEpoch
 	}
-	if cfg.Log == nil {
-		cfg.Log = slog.Default()
-	}
+	cfg.Log = cmp.Or(cfg.Log, slog.Default())
 	if cfg.AnyUser == nil {
 		cfg.AnyUser = func() bool { return true }
 	}
@@ -148,9 +147,6 @@ func New(cfg Config) (*API, error) {
 }
 
 func humaConfig(version string) huma.Config {
-	if version == "" {
-		version = "dev"
-	}
 	strict := func(data []byte, v any) error {
 		data = inUTF8(data, "")
 		if !utf8.Valid(data) { // the decoder would not say so, and documents pass it as they are
@@ -171,7 +167,7 @@ func humaConfig(version string) huma.Config {
 			OpenAPI: "3.1.0",
 			Info: &huma.Info{
 				Title:       "Muster HTTP API",
-				Version:     version,
+				Version:     cmp.Or(version, "dev"),
 				Description: "Query presence and manage users, rooms and lobbies from your backend.",
 				License:     &huma.License{Name: "Apache-2.0", Identifier: "Apache-2.0"},
 			},
@@ -198,8 +194,7 @@ type empty struct {
 // handle adds a call that concerns an app.
 func handle[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (O, error)) {
 	op.Security = []map[string][]string{{"key": {}}}
-	one, longest := 1, 128
-	app := &huma.Schema{Type: huma.TypeString, MinLength: &one, MaxLength: &longest, Pattern: idPattern}
+	app := &huma.Schema{Type: huma.TypeString, MinLength: new(1), MaxLength: new(128), Pattern: idPattern}
 	op.Parameters = append(op.Parameters,
 		&huma.Param{Name: "X-Muster-App", In: "header", Schema: app,
 			Description: "The app (tenant) to act in, if the key is not bound to one. Defaults to \"default\"."},
@@ -268,6 +263,17 @@ func (a *API) call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	return down, nil
 }
 
+// askShard sends a query for the request's app to one shard.
+func (a *API) askShard(ctx context.Context, shard uint32, ask *link.Ask) (*link.Down, error) {
+	ask.App = appOf(ctx)
+	return a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
+}
+
+// userShard returns the shard of a user in the request's app.
+func userShard(ctx context.Context, user string) uint32 {
+	return link.ShardOf(appOf(ctx), link.KindUser, user)
+}
+
 // act sends a command for a user and waits for its end.
 func (a *API) act(ctx context.Context, act *link.Act) error {
 	acted, err := a.acted(ctx, act)
@@ -280,10 +286,7 @@ func (a *API) act(ctx context.Context, act *link.Act) error {
 // acted is act with what the shard says.
 func (a *API) acted(ctx context.Context, act *link.Act) (*link.Acted, error) {
 	act.App = appOf(ctx)
-	down, err := a.call(ctx, &link.Up{
-		Shard: link.ShardOf(act.App, link.KindUser, act.User),
-		Body:  &link.Up_Act{Act: act},
-	})
+	down, err := a.call(ctx, &link.Up{Shard: userShard(ctx, act.User), Body: &link.Up_Act{Act: act}})
 	if err != nil {
 		return nil, err
 	}

@@ -182,8 +182,7 @@ func afterOf(cursor string) (string, error) {
 
 // ask reads something of one user.
 func (a *API) ask(ctx context.Context, user string, ask *link.Ask) (*link.Answer, error) {
-	ask.App = appOf(ctx)
-	down, err := a.call(ctx, &link.Up{Shard: link.ShardOf(ask.App, link.KindUser, user), Body: &link.Up_Ask{Ask: ask}})
+	down, err := a.askShard(ctx, userShard(ctx, user), ask)
 	if err != nil && ask.Linearizable {
 		return nil, unconfirmed()
 	}

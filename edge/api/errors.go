@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"strconv"
 	"strings"
@@ -128,8 +129,7 @@ func coreRefusal(code link.Code, message string) *wire.Error {
 
 // callError is a shard that did not answer. A command may have reached it all the same.
 func callError(err error) *Error {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e
 	}
 	return Fail(wire.CodeNotReady, time.Second, "the shard did not respond; the change may or may not have been applied")
@@ -146,9 +146,7 @@ func wrongAnswer() *Error {
 }
 
 func writeError(w http.ResponseWriter, e *Error) {
-	for name, values := range e.GetHeaders() {
-		w.Header()[name] = values
-	}
+	maps.Copy(w.Header(), e.GetHeaders())
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(e.status)
 	_ = json.NewEncoder(w).Encode(e)

@@ -103,7 +103,6 @@ func (a *API) events() {
 
 // fetched is what one shard has to give.
 type fetched struct {
-	shard  uint32
 	place  place
 	events []*link.Event
 	more   bool
@@ -111,14 +110,18 @@ type fetched struct {
 	ok     bool
 }
 
+// askEvents asks one shard for up to limit events after a sequence number.
+func (a *API) askEvents(ctx context.Context, shard uint32, after uint64, limit int) (*link.Answer, error) {
+	page := &link.EventsPage{After: after, Limit: uint32(limit)}
+	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Events{Events: page}})
+	return down.GetAnswer(), err
+}
+
 // eventsAfter asks one shard for events after a place.
 func (a *API) eventsAfter(ctx context.Context, shard uint32, from place, limit int) (f fetched) {
-	f = fetched{shard: shard, place: from}
+	f = fetched{place: from}
 	ask := func(after uint64) *link.Answer {
-		down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: &link.Ask{
-			App: appOf(ctx), What: &link.Ask_Events{Events: &link.EventsPage{After: after, Limit: uint32(limit)}},
-		}}})
-		if answer := down.GetAnswer(); err == nil && answer.GetCode() == link.Code_OK {
+		if answer, err := a.askEvents(ctx, shard, after, limit); err == nil && answer.GetCode() == link.Code_OK {
 			return answer
 		}
 		return nil
@@ -166,14 +169,17 @@ type page struct {
 // most is how often a page asks again when all it was given is of other apps or types.
 const most = 8
 
+// fetchFunc reads up to limit events of one shard after a place.
+type fetchFunc func(ctx context.Context, shard uint32, from place, limit int) fetched
+
 // readPage merges the shards' events by time, which keeps the order of each.
-func readPage(at places, limit int, wanted func(*link.Event) bool, fetch func(shard uint32, from place, limit int) fetched) page {
+func readPage(ctx context.Context, at places, limit int, wanted func(*link.Event) bool, fetch fetchFunc) page {
 	p := page{at: at, events: []Event{}}
 	share := min(limit, max(16, limit/8))
 	for range most {
 		var list [link.Shards]fetched
 		p.more = false
-		eachShard(allShards, func(shard uint32) { list[shard] = fetch(shard, p.at[shard], share) })
+		eachShard(allShards, func(shard uint32) { list[shard] = fetch(ctx, shard, p.at[shard], share) })
 		for i := range list {
 			p.missed = p.missed || list[i].missed
 			p.failed = p.failed || !list[i].ok
@@ -247,10 +253,7 @@ var errEventsOff = Fail(wire.CodeNotAvailable, 0, "events are not enabled: start
 // kept asks one core whether there are events at all: what this node is set to says nothing if it is only an edge.
 // What does not answer now is left out of the page later.
 func (a *API) kept(ctx context.Context) error {
-	down, _ := a.call(ctx, &link.Up{Body: &link.Up_Ask{Ask: &link.Ask{
-		App: appOf(ctx), What: &link.Ask_Events{Events: &link.EventsPage{After: math.MaxInt64, Limit: 1}},
-	}}})
-	if down.GetAnswer().GetCode() == link.Code_NOT_FOUND {
+	if answer, _ := a.askEvents(ctx, 0, math.MaxInt64, 1); answer.GetCode() == link.Code_NOT_FOUND {
 		return errEventsOff
 	}
 	return nil
@@ -260,10 +263,7 @@ func (a *API) kept(ctx context.Context) error {
 func (a *API) newest(ctx context.Context) (at places, err error) {
 	var mu sync.Mutex
 	eachShard(allShards, func(shard uint32) {
-		down, callErr := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: &link.Ask{
-			App: appOf(ctx), What: &link.Ask_Events{Events: &link.EventsPage{After: math.MaxInt64, Limit: 1}},
-		}}})
-		answer := down.GetAnswer()
+		answer, callErr := a.askEvents(ctx, shard, math.MaxInt64, 1)
 		if callErr == nil {
 			callErr = coreError(answer.GetCode(), answer.GetMessage())
 		}
@@ -283,9 +283,7 @@ func (a *API) listEvents(ctx context.Context, in *eventsRequest) (eventsReply, e
 	if err != nil {
 		return eventsReply{}, err
 	}
-	p := readPage(at, in.Limit, in.wanted(appOf(ctx)), func(shard uint32, from place, limit int) fetched {
-		return a.eventsAfter(ctx, shard, from, limit)
-	})
+	p := readPage(ctx, at, in.Limit, in.wanted(appOf(ctx)), a.eventsAfter)
 	return eventsReply{Events: p.events, Cursor: p.at.String(), More: p.more, Missed: p.missed, Complete: !p.failed}, nil
 }
 
@@ -301,9 +299,7 @@ func (a *API) deadEvents(ctx context.Context, in *deadRequest) (deadReply, error
 			return deadReply{}, err
 		}
 	}
-	p := readPage(at, in.Limit, (&eventsRequest{}).wanted(appOf(ctx)), func(shard uint32, from place, limit int) fetched {
-		return a.lettersAfter(ctx, shard, from, limit)
-	})
+	p := readPage(ctx, at, in.Limit, (&eventsRequest{}).wanted(appOf(ctx)), a.lettersAfter)
 	reply := deadReply{Events: p.events, Cursor: p.at.String(), More: p.more, Complete: !p.failed}
 	if p.before != (places{}) {
 		reply.Replay = p.before.String()
@@ -312,10 +308,9 @@ func (a *API) deadEvents(ctx context.Context, in *deadRequest) (deadReply, error
 }
 
 func (a *API) lettersAfter(ctx context.Context, shard uint32, from place, limit int) (f fetched) {
-	f = fetched{shard: shard, place: from}
-	down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: &link.Ask{
-		App: appOf(ctx), What: &link.Ask_Letters{Letters: &link.LettersPage{After: from.seq, Limit: uint32(limit)}},
-	}}})
+	f = fetched{place: from}
+	letters := &link.LettersPage{After: from.seq, Limit: uint32(limit)}
+	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Letters{Letters: letters}})
 	answer := down.GetAnswer()
 	if err != nil || answer == nil || answer.Code != link.Code_OK {
 		return f

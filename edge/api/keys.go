@@ -98,10 +98,8 @@ func (a *API) app(r *http.Request, operator bool) (app string, bound bool, refus
 		return "", false, err
 	}
 	switch to := key.App; {
-	case to == "" && asked == "":
-		return defaultApp, false, nil
 	case to == "":
-		return asked, false, nil
+		return cmp.Or(asked, defaultApp), false, nil
 	case asked != "" && asked != to:
 		return "", false, Fail(wire.CodePermissionDenied, 0, "the API key is bound to another app")
 	default:

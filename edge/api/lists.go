@@ -65,10 +65,8 @@ func (a *API) online(ctx context.Context, in *onlineRequest) (onlineReply, error
 
 // onlineOf asks one shard for its users after an id.
 func (a *API) onlineOf(ctx context.Context, shard uint32, prefix, after string, limit int) ([]Presence, bool) {
-	down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: &link.Ask{
-		App:  appOf(ctx),
-		What: &link.Ask_Online{Online: &link.OnlinePage{Prefix: prefix, After: after, Limit: uint32(limit)}},
-	}}})
+	page := &link.OnlinePage{Prefix: prefix, After: after, Limit: uint32(limit)}
+	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Online{Online: page}})
 	answer := down.GetAnswer()
 	if err != nil || answer == nil {
 		return nil, false

@@ -32,9 +32,8 @@ func (a *API) explainLobby(ctx context.Context, in *explainLobbyRequest) (Docume
 	if !wire.ValidRoom(in.Room) {
 		return nil, badRequest("path.room: must be the ID of a lobby, such as game:7")
 	}
-	ask := &link.Ask{App: appOf(ctx), What: &link.Ask_Lobby{Lobby: in.Room}}
-	shard := link.ShardOf(ask.App, link.KindRoom, in.Room)
-	down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
+	shard := link.ShardOf(appOf(ctx), link.KindRoom, in.Room)
+	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Lobby{Lobby: in.Room}})
 	if err != nil {
 		return nil, err
 	}
@@ -46,8 +45,7 @@ func (a *API) explainLobby(ctx context.Context, in *explainLobbyRequest) (Docume
 func (a *API) leaveLobbies(ctx context.Context, m *link.Erased) error {
 	errs := make([]error, link.Shards)
 	eachShard(allShards, func(shard uint32) {
-		ask := &link.Ask{App: appOf(ctx), What: &link.Ask_Erased{Erased: m}}
-		down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
+		down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Erased{Erased: m}})
 		if errs[shard] = err; err == nil && down.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
 			errs[shard] = refusalOf(down)
 		}

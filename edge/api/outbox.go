@@ -101,7 +101,7 @@ func (a *API) naming(ctx context.Context, user string) (all []string, unknown bo
 	for _, shard := range allShards {
 		ask := &link.Naming{User: user}
 		for more := true; more; {
-			down, err := a.call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: &link.Ask{App: appOf(ctx), What: &link.Ask_Naming{Naming: ask}}}})
+			down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Naming{Naming: ask}})
 			if err != nil {
 				return nil, false, err
 			}

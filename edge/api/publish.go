@@ -110,11 +110,9 @@ func (a *API) publishTo(ctx, soon context.Context, r *Published, p *link.Publish
 			r.Error.Message = "the entry may or may not have been stored: retry with the same client_id"
 			return
 		}
-		wait := time.NewTimer(pause)
 		select {
-		case <-wait.C:
+		case <-time.After(pause):
 		case <-ctx.Done():
-			wait.Stop()
 		}
 		r.Error = nil
 	}

@@ -68,8 +68,7 @@ func (a *API) setAudience(ctx context.Context, in *audienceRequest) (empty, erro
 		ClientId: b.ClientID,
 	}
 	for _, g := range b.Grant {
-		ttl := uint64(g.TTLMs)
-		m.Grant = append(m.Grant, &wire.Grant{To: g.To, Fields: g.Fields, TtlMs: &ttl})
+		m.Grant = append(m.Grant, &wire.Grant{To: g.To, Fields: g.Fields, TtlMs: new(uint64(g.TTLMs))})
 	}
 	_, err := a.do(ctx, request.Caller{User: in.ID}, &wire.Command{Method: &wire.Command_Audience{Audience: m}})
 	return empty{}, err

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -91,13 +92,7 @@ func (a *API) occupants(ctx context.Context, in *occupantsRequest) (occupantsRep
 		if o.Hidden {
 			continue
 		}
-		state := exact[o.User]
-		if state == "" {
-			state = word(states[:], o.State)
-		}
-		if state == "" {
-			state = states[presence.Offline]
-		}
+		state := cmp.Or(exact[o.User], word(states[:], o.State), states[presence.Offline])
 		reply.Occupants = append(reply.Occupants, Occupant{
 			User: o.User, State: state, Info: Document(o.Info), EnteredAt: o.EnteredAt,
 		})
@@ -127,19 +122,7 @@ func (a *API) exactly(ctx context.Context, list []*link.Occupant) map[string]str
 }
 
 func (a *API) explain(ctx context.Context, in *explainRequest) (Document, error) {
-	app := appOf(ctx)
-	down, err := a.call(ctx, &link.Up{
-		Shard: link.ShardOf(app, link.KindUser, in.User),
-		Body: &link.Up_Ask{Ask: &link.Ask{
-			App: app, What: &link.Ask_Explain{Explain: &link.Explain{User: in.User, Watcher: in.Watcher}},
-		}},
-	})
-	if err != nil {
-		return nil, err
-	}
-	answer := down.GetAnswer()
-	if answer == nil {
-		return nil, wrongAnswer()
-	}
-	return Document(answer.Json), coreError(answer.Code, answer.Message)
+	explain := &link.Explain{User: in.User, Watcher: in.Watcher}
+	answer, err := a.ask(ctx, in.User, &link.Ask{What: &link.Ask_Explain{Explain: explain}})
+	return Document(answer.GetJson()), err
 }

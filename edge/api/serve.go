@@ -66,16 +66,12 @@ type recorder struct {
 }
 
 func (w *recorder) WriteHeader(status int) {
-	if w.status == 0 {
-		w.status = status
-	}
+	w.status = cmp.Or(w.status, status)
 	w.ResponseWriter.WriteHeader(status)
 }
 
 func (w *recorder) Write(b []byte) (n int, err error) {
-	if w.status == 0 {
-		w.status = http.StatusOK
-	}
+	w.status = cmp.Or(w.status, http.StatusOK)
 	n, w.broken = w.ResponseWriter.Write(b)
 	return n, w.broken
 }
@@ -309,12 +305,8 @@ func (d discard) WriteHeader(int)             {}
 // finish counts and logs. Acts are logged as they change something; reads only
 // when they fail.
 func (a *API) finish(r *http.Request, route, app string, status int, took time.Duration) {
-	if status == 0 {
-		status = http.StatusOK
-	}
-	if route == "" {
-		route = "none" // not the path: it is the caller's choice and would make labels without end
-	}
+	status = cmp.Or(status, http.StatusOK)
+	route = cmp.Or(route, "none") // not the path: it is the caller's choice and would make labels without end
 	a.metrics.requests.WithLabelValues(route, strconv.Itoa(status)).Inc()
 	a.metrics.seconds.WithLabelValues(route).Observe(took.Seconds())
 	log := a.cfg.Log.Debug

@@ -34,8 +34,8 @@ func (a *API) withServer(r *http.Request, route string) (*http.Request, *Error) 
 		return r, nil
 	}
 	claims, err := a.passes.Verify(r.Context(), token)
-	switch bad := (*auth.Error)(nil); {
-	case errors.As(err, &bad) && bad.Reason == auth.Unavailable:
+	switch bad, ok := errors.AsType[*auth.Error](err); {
+	case ok && bad.Reason == auth.Unavailable:
 		return r, Fail(wire.CodeNotReady, time.Second, "%v", err)
 	case err != nil:
 		return r, Fail(wire.CodeUnauthorized, 0, "%v", err)

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,11 +26,8 @@ const (
 // streamRequest reads the parameters of a stream, which huma does not see.
 func streamRequest(r *http.Request) *eventsRequest {
 	q := r.URL.Query()
-	in := &eventsRequest{Cursor: q.Get("cursor"), Types: q["types"], Limit: streamBatch}
-	if last := r.Header.Get("Last-Event-ID"); last != "" {
-		in.Cursor = last // the browser's own memory is the newer
-	}
-	return in
+	cursor := cmp.Or(r.Header.Get("Last-Event-ID"), q.Get("cursor")) // the browser's own memory is the newer
+	return &eventsRequest{Cursor: cursor, Types: q["types"], Limit: streamBatch}
 }
 
 // stream answers with events as they come, until the reader goes or the server does.
@@ -72,19 +70,15 @@ func (a *API) stream(w http.ResponseWriter, r *http.Request) {
 		case <-a.streams:
 			return
 		}
-		p := readPage(at, in.Limit, wanted, func(shard uint32, from place, limit int) fetched {
-			return a.eventsAfter(ctx, shard, from, limit)
-		})
+		p := readPage(ctx, at, in.Limit, wanted, a.eventsAfter)
 		at = p.at
-		switch b := streamed(&p); {
-		case len(b) > 0:
+		b := streamed(&p)
+		if len(b) == 0 && time.Since(alive) >= streamAlive {
+			b = bookmark(&at)
+		}
+		if len(b) > 0 {
 			alive = time.Now()
 			if !out.send(b) {
-				return
-			}
-		case time.Since(alive) >= streamAlive:
-			alive = time.Now()
-			if !out.send(bookmark(&at)) {
 				return
 			}
 		}

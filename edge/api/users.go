@@ -169,11 +169,8 @@ func (a *API) presences(ctx context.Context, in *presenceRequest) (presenceReply
 }
 
 func (a *API) user(ctx context.Context, in *userRequest) (User, error) {
-	app := appOf(ctx)
-	down, err := a.call(ctx, &link.Up{
-		Shard: link.ShardOf(app, link.KindUser, in.ID),
-		Body:  &link.Up_Ask{Ask: &link.Ask{App: app, Linearizable: in.Linearizable, What: &link.Ask_User{User: in.ID}}},
-	})
+	ask := &link.Ask{Linearizable: in.Linearizable, What: &link.Ask_User{User: in.ID}}
+	down, err := a.askShard(ctx, userShard(ctx, in.ID), ask)
 	if err != nil {
 		return unsaid(in)
 	}
