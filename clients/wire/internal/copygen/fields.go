@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -27,8 +26,6 @@ type pkg struct {
 
 type file struct {
 	name    string
-	source  []byte
-	fset    *token.FileSet
 	syntax  *ast.File
 	imports map[string]string // path by name
 	pkg     *pkg
@@ -53,12 +50,9 @@ func (m *module) load(dir string) (*pkg, error) {
 		if strings.HasSuffix(name, "_test.go") || filepath.Base(name) == output {
 			continue
 		}
-		f := &file{name: name, fset: token.NewFileSet(), imports: map[string]string{}, pkg: p}
-		if f.source, err = os.ReadFile(name); err != nil {
-			return nil, err
-		}
-		if f.syntax, err = parser.ParseFile(f.fset, name, f.source,
-			parser.ParseComments|parser.SkipObjectResolution); err != nil {
+		f := &file{name: name, imports: map[string]string{}, pkg: p}
+		const mode = parser.ParseComments | parser.SkipObjectResolution
+		if f.syntax, err = parser.ParseFile(token.NewFileSet(), name, nil, mode); err != nil {
 			return nil, err
 		}
 		for _, s := range f.syntax.Imports {

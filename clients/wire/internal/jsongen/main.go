@@ -13,6 +13,7 @@ package main
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 
 	"google.golang.org/protobuf/compiler/protogen"
@@ -57,33 +58,22 @@ func jsonName(f *protogen.Field) string {
 
 // camel is the json_name that protoc gives to a field whose schema sets none.
 func camel(name string) string {
-	var b strings.Builder
-	up := false
-	for _, r := range name {
-		switch {
-		case r == '_':
-			up = true
-			continue
-		case up && r >= 'a' && r <= 'z':
-			r -= 'a' - 'A'
+	words := strings.Split(name, "_")
+	for i, word := range words {
+		if i > 0 && word != "" {
+			words[i] = strings.ToUpper(word[:1]) + word[1:]
 		}
-		up = false
-		b.WriteRune(r)
 	}
-	return b.String()
+	return strings.Join(words, "")
 }
+
+// wordStart matches a capital letter inside a name.
+var wordStart = regexp.MustCompile(`\B[A-Z]`)
 
 // enumName is the wire's word for an enum value: lower case, without the enum's prefix.
 func enumName(e *protogen.Enum, v *protogen.EnumValue) string {
-	var prefix strings.Builder
-	for i, r := range string(e.Desc.Name()) {
-		if i > 0 && r >= 'A' && r <= 'Z' {
-			prefix.WriteByte('_')
-		}
-		prefix.WriteRune(r)
-	}
-	name := strings.TrimPrefix(string(v.Desc.Name()), strings.ToUpper(prefix.String())+"_")
-	return strings.ToLower(name)
+	prefix := strings.ToUpper(wordStart.ReplaceAllString(string(e.Desc.Name()), "_$0")) + "_"
+	return strings.ToLower(strings.TrimPrefix(string(v.Desc.Name()), prefix))
 }
 
 // when returns text if the condition holds, and "" otherwise.
