@@ -19,15 +19,14 @@ var ruleNames = [...]string{
 	presence.Only: "only", presence.Nobody: "nobody",
 }
 
-// rules pairs the fields of a client's audience with their masks.
-func rules(a *wire.Audience) []struct {
+// fieldRule pairs a field of a client's audience with its mask.
+type fieldRule struct {
 	field presence.Mask
 	rule  **wire.Rule
-} {
-	return []struct {
-		field presence.Mask
-		rule  **wire.Rule
-	}{
+}
+
+func rules(a *wire.Audience) []fieldRule {
+	return []fieldRule{
 		{presence.FieldState, &a.State}, {presence.FieldLastSeen, &a.LastSeen}, {presence.FieldStatus, &a.Status},
 		{presence.FieldDevices, &a.Devices}, {presence.FieldActivity, &a.Activity}, {presence.FieldTyping, &a.Typing},
 		{presence.FieldReceipts, &a.Receipts}, {presence.FieldAdd, &a.Add},
@@ -48,8 +47,7 @@ func AudienceOf(a *link.Audience) *wire.Audience {
 		}
 	}
 	for _, g := range a.Grants {
-		left := uint64(max(g.TtlMs, 0))
-		wg := &wire.Grant{To: g.To, TtlMs: &left}
+		wg := &wire.Grant{To: g.To, TtlMs: new(uint64(max(g.TtlMs, 0)))}
 		for name, f := range fieldNames {
 			if g.Fields&uint32(f) != 0 {
 				wg.Fields = append(wg.Fields, name)

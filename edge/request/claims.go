@@ -98,7 +98,7 @@ func checkClaim(from Caller, m *wire.Claim) *Fault {
 	case !goodTTL(m.TtlMs):
 		return Bad("claim.ttl_ms: " + wantTTL)
 	}
-	return Document(m.Activity, from.AnyUser).In("claim.activity")
+	return checkDepth(m.Activity, from.AnyUser).In("claim.activity")
 }
 
 func badClaimID(id string) bool { return id == "" || len(id) > wire.MaxClaimID }

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"fmt"
 
 	"muster/actors/link"
@@ -35,14 +36,14 @@ func checkBlock(from Caller, m *wire.Block) *Fault {
 	case n > wire.MaxBlock && !from.Backend:
 		return Over("block: at most %d users per request", wire.MaxBlock)
 	}
-	for i, user := range m.Add {
-		if bad := from.other(user); bad != nil {
-			return bad.In(fmt.Sprintf("block.add[%d]", i))
-		}
-	}
-	for i, user := range m.Remove {
-		if bad := from.other(user); bad != nil {
-			return bad.In(fmt.Sprintf("block.remove[%d]", i))
+	return cmp.Or(from.others("block.add", m.Add), from.others("block.remove", m.Remove))
+}
+
+// others validates a list of users that must not include the caller.
+func (from Caller) others(field string, ids []string) *Fault {
+	for i, id := range ids {
+		if bad := from.other(id); bad != nil {
+			return bad.In(fmt.Sprintf("%s[%d]", field, i))
 		}
 	}
 	return nil
@@ -64,10 +65,7 @@ func checkContacts(_ Caller, m *wire.Contacts) *Fault {
 }
 
 func contacts(from Caller, m *wire.Contacts) *link.Ask {
-	limit := m.Limit
-	if limit == 0 {
-		limit = wire.MaxContactsPage
-	}
+	limit := cmp.Or(m.Limit, wire.MaxContactsPage)
 	return &link.Ask{
 		What: &link.Ask_Contacts{Contacts: &link.ContactsPage{User: from.User, After: m.After, Limit: limit}},
 	}

@@ -58,17 +58,17 @@ func User(id string, upgraded func() bool) *Fault {
 	return nil
 }
 
-// ShallowDepth is how deeply the backend's JSON may nest for clients and nodes of the first release.
-const ShallowDepth = 16
+// shallowDepth is how deeply the backend's JSON may nest for clients and nodes of the first release.
+const shallowDepth = 16
 
-// Document rejects valid JSON that nests too deeply for a cluster that is not fully upgraded. Nodes of the first
+// checkDepth rejects valid JSON that nests too deeply for a cluster that is not fully upgraded. Nodes of the first
 // release would pass it to clients that drop such messages.
-func Document(text string, upgraded func() bool) *Fault {
-	few := strings.Count(text, "[")+strings.Count(text, "{") <= ShallowDepth // a fast path
-	if few || wire.Nested([]byte(text)) <= ShallowDepth || upgraded() {
+func checkDepth(text string, upgraded func() bool) *Fault {
+	few := strings.Count(text, "[")+strings.Count(text, "{") <= shallowDepth // a fast path
+	if few || wire.Nested([]byte(text)) <= shallowDepth || upgraded() {
 		return nil
 	}
-	why := fmt.Sprintf("cannot be nested more than %d levels deep until all nodes are upgraded", ShallowDepth)
+	why := fmt.Sprintf("cannot be nested more than %d levels deep until all nodes are upgraded", shallowDepth)
 	return &Fault{wire.CodeNotReady, why, Upgrading}
 }
 

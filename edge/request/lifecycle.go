@@ -15,9 +15,9 @@ func checkLifecycleSettings(m *wire.LobbySettings) *Fault {
 		return Bad("min_ready: must be at most %d", wire.MaxSeats)
 	}
 	return cmp.Or(
-		timeOrNoEnd(m.GraceMs, 900_000).In("grace_ms"),
-		timeOrNoEnd(m.GameGraceMs, 3_600_000).In("game_grace_ms"),
-		timeOrNoEnd(m.EmptyMs, 7*86_400_000).In("empty_ms"),
+		checkLimit(m.GraceMs, 0, 900_000).In("grace_ms"),
+		checkLimit(m.GameGraceMs, 0, 3_600_000).In("game_grace_ms"),
+		checkLimit(m.EmptyMs, 0, 7*86_400_000).In("empty_ms"),
 		timeBetween(m.UnreadyMs, 2000, 30_000).In("unready_ms"),
 		timeBetween(m.OwnerMs, 0, 120_000).In("owner_ms"),
 		timeBetween(m.CheckMs, 5000, 120_000).In("check_ms"),
@@ -33,13 +33,6 @@ func checkLifecycleSettings(m *wire.LobbySettings) *Fault {
 func timeBetween(ms *uint64, least, most uint64) *Fault {
 	if ms != nil && (*ms < least || *ms > most) {
 		return Bad("must be between %d and %d", least, most)
-	}
-	return nil
-}
-
-func timeOrNoEnd(ms *uint64, most uint64) *Fault {
-	if ms != nil && *ms > most && *ms != wire.NoEnd {
-		return Bad("must be between 0 and %d, or %d for no limit", most, wire.NoEnd)
 	}
 	return nil
 }

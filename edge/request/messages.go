@@ -2,7 +2,6 @@ package request
 
 import (
 	"cmp"
-	"unicode/utf8"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -49,11 +48,6 @@ func RoomAck(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
 
 // CheckRewrite validates the body and preview that the moderation hook puts in place of a client's.
 func CheckRewrite(text, preview string) *Fault {
-	if bad := checkBody(Caller{AnyUser: func() bool { return true }}, text); bad != nil {
-		return bad.In("body")
-	}
-	if utf8.RuneCountInString(preview) > wire.MaxPreview {
-		return Bad("preview: must be at most %d characters", wire.MaxPreview)
-	}
-	return nil
+	upgraded := Caller{AnyUser: func() bool { return true }}
+	return cmp.Or(checkBody(upgraded, text).In("body"), checkPreview(preview))
 }

@@ -53,10 +53,8 @@ func checkRoomCreate(from Caller, m *wire.RoomCreate) *Fault {
 	case len(m.Members) > wire.MaxWatch:
 		return Over("room.create.members: at most %d users are allowed; add the rest later", wire.MaxWatch)
 	}
-	if bad := from.users("room.create.members", m.Members); bad != nil {
-		return bad
-	}
 	return cmp.Or(
+		from.users("room.create.members", m.Members),
 		Settings(m.Room, m.Settings).In("room.create.settings"), checkDocumentPatches(from, "room.create", m.Document),
 		checkSeatTypeName(m.Type).In("room.create.type"), checkSeatData(from, "room.create", m.Data),
 	)
@@ -85,14 +83,14 @@ func Settings(of string, m *wire.RoomSettings) *Fault {
 		return nil
 	}
 	return cmp.Or(
-		checkRetention(m.KeepMs, wire.MinKeepMs, wire.MaxKeepMs).In("keep_ms"),
-		checkRetention(m.KeepBytes, wire.MinKeepBytes, wire.MaxKeepBytes).In("keep_bytes"),
-		cmp.Or(checkLobbyRules(m.Lobby), checkLifecycleSettings(m.Lobby)).In("lobby"),
+		checkLimit(m.KeepMs, wire.MinKeepMs, wire.MaxKeepMs).In("keep_ms"),
+		checkLimit(m.KeepBytes, wire.MinKeepBytes, wire.MaxKeepBytes).In("keep_bytes"),
+		cmp.Or(checkSeatSettings(m.Lobby), checkGroupSettings(m.Lobby), checkLifecycleSettings(m.Lobby)).In("lobby"),
 	)
 }
 
-// checkRetention rejects a retention limit that is neither absent, unlimited nor within its range.
-func checkRetention(limit *uint64, least, most uint64) *Fault {
+// checkLimit rejects a limit that is neither absent, unlimited nor within its range.
+func checkLimit(limit *uint64, least, most uint64) *Fault {
 	if limit == nil || *limit == wire.NoEnd || least <= *limit && *limit <= most {
 		return nil
 	}
@@ -124,17 +122,11 @@ func checkSend(from Caller, m *wire.Send) *Fault {
 	if len(m.Mentions) > wire.MaxMentions {
 		return Bad("send.mentions: at most %d mentions are allowed", wire.MaxMentions)
 	}
-	if bad := from.users("send.mentions", m.Mentions); bad != nil {
-		return bad
-	}
-	return checkBody(from, m.Body).In("send.body")
+	return cmp.Or(from.users("send.mentions", m.Mentions), checkBody(from, m.Body).In("send.body"))
 }
 
 func checkEdit(from Caller, m *wire.Edit) *Fault {
-	if bad := checkWritten(from, m); bad != nil {
-		return bad.In("edit")
-	}
-	return checkBody(from, m.Body).In("edit.body")
+	return cmp.Or(checkWritten(from, m).In("edit"), checkBody(from, m.Body).In("edit.body"))
 }
 
 // checkWritten validates the fields that send and edit have in common.
@@ -147,10 +139,14 @@ func checkWritten(from Caller, m interface {
 	if _, good := ClientID(m.GetClientId()); !good {
 		return Bad("client_id: must be a UUIDv7 or a ULID")
 	}
-	if utf8.RuneCountInString(m.GetPreview()) > wire.MaxPreview {
+	return cmp.Or(checkPreview(m.GetPreview()), checkRoomOrUser(from, m.GetRoom(), m.GetUser()))
+}
+
+func checkPreview(preview string) *Fault {
+	if utf8.RuneCountInString(preview) > wire.MaxPreview {
 		return Bad("preview: must be at most %d characters", wire.MaxPreview)
 	}
-	return checkRoomOrUser(from, m.GetRoom(), m.GetUser())
+	return nil
 }
 
 func checkCast(from Caller, m *wire.Cast) *Fault {
@@ -167,10 +163,7 @@ func checkCast(from Caller, m *wire.Cast) *Fault {
 	case len(m.Body) > most:
 		return &Fault{Code: wire.CodeTooLarge, Message: fmt.Sprintf("cast.body: must be at most %d bytes", most)}
 	}
-	if bad := checkRoomOrUser(from, m.Room, m.User); bad != nil {
-		return bad.In("cast")
-	}
-	return checkBody(from, m.Body).In("cast.body")
+	return cmp.Or(checkRoomOrUser(from, m.Room, m.User).In("cast"), checkBody(from, m.Body).In("cast.body"))
 }
 
 // checkBody validates the JSON body of a message.
@@ -183,7 +176,7 @@ func checkBody(from Caller, text string) *Fault {
 	case wire.BadValue([]byte(text)) != "":
 		return Bad("%s", wire.BadValue([]byte(text)))
 	}
-	return Document(text, from.AnyUser)
+	return checkDepth(text, from.AnyUser)
 }
 
 func checkHistory(_ Caller, m *wire.History) *Fault {

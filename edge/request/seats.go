@@ -60,8 +60,8 @@ func checkSeatData(from Caller, command string, d *wire.MemberData) *Fault {
 	if d != nil && from.User == "" {
 		return Bad("%s.data: requires a user", command)
 	}
-	return cmp.Or(checkMergePatch(from, d.GetPublic(), ShallowDepth).In(command+".data.public"),
-		checkMergePatch(from, d.GetSelf(), ShallowDepth).In(command+".data.self"))
+	return cmp.Or(checkMergePatch(from, d.GetPublic(), shallowDepth).In(command+".data.public"),
+		checkMergePatch(from, d.GetSelf(), shallowDepth).In(command+".data.self"))
 }
 
 // checkSeatRequest validates what a join requests for its seat.
@@ -115,12 +115,4 @@ func checkGuests(from Caller, name string, m interface {
 		return Bad("%s.ttl_ms: must be between %d and %d", name, least, most)
 	}
 	return cmp.Or(checkMemberList(from, name, m), checkSeatTypeName(m.GetType()).In(name+".type"))
-}
-
-// checkLobbyRules validates a lobby's settings for seats and groups.
-func checkLobbyRules(m *wire.LobbySettings) *Fault {
-	if bad := checkSeatSettings(m); bad != nil {
-		return bad
-	}
-	return checkGroupSettings(m)
 }

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"slices"
@@ -35,7 +36,7 @@ func checkConnect(from Caller, m *wire.Connect) *Fault {
 		if !anyRoom(r.Room) || len(r.Info) > wire.MaxInfo {
 			return Bad("connect.rooms: invalid room ID or info")
 		}
-		if bad := Document(r.Info, from.AnyUser); bad != nil {
+		if bad := checkDepth(r.Info, from.AnyUser); bad != nil {
 			return bad.In("connect.rooms.info")
 		}
 	}
@@ -57,13 +58,9 @@ func checkWatch(from Caller, m *wire.Watch) *Fault {
 	if len(m.Add)+len(m.Remove) > wire.MaxWatch || len(m.Visible) > from.Watches {
 		return Over("watch: at most 1000 IDs per request")
 	}
-	if bad := from.users("watch.add", m.Add); bad != nil {
-		return bad
-	}
-	if bad := from.users("watch.remove", m.Remove); bad != nil {
-		return bad
-	}
-	return from.users("watch.visible", m.Visible)
+	return cmp.Or(
+		from.users("watch.add", m.Add), from.users("watch.remove", m.Remove), from.users("watch.visible", m.Visible),
+	)
 }
 
 func checkQuery(from Caller, m *wire.Query) *Fault {
@@ -115,7 +112,7 @@ func checkRoomEnter(from Caller, m *wire.RoomEnter) *Fault {
 	case m.SubscribeOnly && m.EnterOnly:
 		return Bad("room.enter: subscribe_only cannot be used with enter_only")
 	}
-	return Document(m.Info, from.AnyUser).In("room.enter.info")
+	return checkDepth(m.Info, from.AnyUser).In("room.enter.info")
 }
 
 func checkRoomLeave(_ Caller, m *wire.RoomLeave) *Fault {
