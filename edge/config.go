@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,7 @@ type Config struct {
 	Loopback bool     // pages on the browser's own machine may connect too
 
 	// AnyUser is a feature gate. It reports whether all nodes are upgraded, and so accept user IDs beyond wire.ValidID
-	// and JSON nested deeper than request.ShallowDepth. [always true]
+	// and JSON nested deeper than the first release allows. [always true]
 	AnyUser func() bool
 
 	ClientRooms bool // tokens without caps may create persistent rooms and write to them
@@ -91,9 +92,7 @@ func (c *Config) setDefaults() error {
 	if c.AnyUser == nil {
 		c.AnyUser = func() bool { return true }
 	}
-	if c.Log == nil {
-		c.Log = slog.New(slog.DiscardHandler)
-	}
+	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	c.Check.Log = c.Log
 	patterns, skipped, err := ParseOrigins(c.Origins)
 	if err != nil {
@@ -103,22 +102,15 @@ func (c *Config) setDefaults() error {
 		c.Log.Error("ignoring an invalid origin", "error", why)
 	}
 	c.Origins = patterns
-	setDefault(&c.SendBuffer, 32<<10)
-	setDefault(&c.PingInterval, 20*time.Second)
-	setDefault(&c.PongTimeout, 10*time.Second)
-	setDefault(&c.ConnectTimeout, 5*time.Second)
-	setDefault(&c.IdleAfter, 5*time.Minute)
-	setDefault(&c.AttachTimeout, 2*time.Second)
-	setDefault(&c.SnapshotWait, 250*time.Millisecond)
-	setDefault(&c.DrainWindow, 20*time.Second)
-	setDefault(&c.Burst, 2)
+	c.SendBuffer = cmp.Or(c.SendBuffer, 32<<10)
+	c.PingInterval = cmp.Or(c.PingInterval, 20*time.Second)
+	c.PongTimeout = cmp.Or(c.PongTimeout, 10*time.Second)
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 5*time.Second)
+	c.IdleAfter = cmp.Or(c.IdleAfter, 5*time.Minute)
+	c.AttachTimeout = cmp.Or(c.AttachTimeout, 2*time.Second)
+	c.SnapshotWait = cmp.Or(c.SnapshotWait, 250*time.Millisecond)
+	c.DrainWindow = cmp.Or(c.DrainWindow, 20*time.Second)
+	c.Burst = cmp.Or(c.Burst, 2)
 	config.Fill(&c.Limits)
 	return nil
-}
-
-func setDefault[T comparable](p *T, v T) {
-	var zero T
-	if *p == zero {
-		*p = v
-	}
 }

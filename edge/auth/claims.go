@@ -18,11 +18,11 @@ import (
 
 // Bounds of a token and of what it may carry.
 const (
-	MaxToken = 8 << 10       // bytes of the whole token
-	MaxInfo  = wire.MaxInfo  // bytes of the info claim
-	MaxWatch = wire.MaxWatch // ids in the watch claim
-	MaxRooms = 100           // ids in the rooms claim
-	MaxCaps  = 100           // entries in the caps claim
+	maxToken = 8 << 10       // bytes of the whole token
+	maxInfo  = wire.MaxInfo  // bytes of the info claim
+	maxWatch = wire.MaxWatch // ids in the watch claim
+	maxRooms = 100           // ids in the rooms claim
+	maxCaps  = 100           // entries in the caps claim
 )
 
 // DefaultApp is the tenant of a token without the app claim.
@@ -44,7 +44,7 @@ type Claims struct {
 	Expires  time.Time // exp; zero if absent
 
 	Caps  []string        // caps; nil: see Allows
-	Info  json.RawMessage // info: any JSON value of at most MaxInfo bytes, nil if absent
+	Info  json.RawMessage // info: any JSON value of at most maxInfo bytes, nil if absent
 	Watch []string        // watch: users the session watches from the start
 	Rooms []string        // rooms: rooms the session enters at the start
 	Only  []string        // only: the rooms, or kinds as kind:*, that the bearer is confined to; nil: it is not
@@ -162,20 +162,20 @@ func (c *Claims) set(name string, raw []byte) (err error) {
 	case "exp":
 		c.Expires, err = date(raw)
 	case "caps":
-		if c.Caps, err = texts(raw); err == nil && len(c.Caps) > MaxCaps {
-			err = fmt.Errorf("must have at most %d entries", MaxCaps)
+		if c.Caps, err = texts(raw); err == nil && len(c.Caps) > maxCaps {
+			err = fmt.Errorf("must have at most %d entries", maxCaps)
 		}
 	case "info":
-		if len(raw) > MaxInfo {
-			return fmt.Errorf("must be at most %d bytes", MaxInfo)
+		if len(raw) > maxInfo {
+			return fmt.Errorf("must be at most %d bytes", maxInfo)
 		}
 		c.Info = slices.Clone(raw)
 	case "watch":
-		c.Watch, err = ids(raw, MaxWatch, wire.ValidUser, wire.WantUser)
+		c.Watch, err = ids(raw, maxWatch, wire.ValidUser, wire.WantUser)
 	case "rooms":
-		c.Rooms, err = ids(raw, MaxRooms, anyRoom, wantID)
+		c.Rooms, err = ids(raw, maxRooms, anyRoom, wantID)
 	case "only":
-		c.Only, err = ids(raw, MaxRooms, roomOrKind, "must be a room, or a kind such as support:*")
+		c.Only, err = ids(raw, maxRooms, roomOrKind, "must be a room, or a kind such as support:*")
 	case "attributes":
 		if c.Attributes = slices.Clone(raw); !wire.ValidAttributes(raw) {
 			c.Attributes = nil // the claim may be another service's, and was always ignored

@@ -11,7 +11,7 @@ type Reason string
 
 const (
 	Malformed   Reason = "malformed"   // not three base64url segments of JSON
-	TooLarge    Reason = "too_large"   // more than MaxToken bytes
+	TooLarge    Reason = "too_large"   // more than maxToken bytes
 	Unsigned    Reason = "unsigned"    // alg "none", or an empty signature
 	Algorithm   Reason = "algorithm"   // no key of the server takes the token's algorithm
 	UnknownKey  Reason = "unknown_key" // no key has the token's kid

@@ -62,8 +62,8 @@ func Sign(key Key, c Claims) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("auth: %w", err)
 	}
-	if len(token) > MaxToken {
-		return "", refuse(TooLarge, "token: %d bytes, at most %d are allowed", len(token), MaxToken)
+	if len(token) > maxToken {
+		return "", refuse(TooLarge, "token: %d bytes, at most %d are allowed", len(token), maxToken)
 	}
 	return token, nil
 }

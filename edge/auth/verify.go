@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -61,9 +62,7 @@ func New(ctx context.Context, cfg Config) (*Verifier, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	if cfg.Log == nil {
-		cfg.Log = slog.Default()
-	}
+	cfg.Log = cmp.Or(cfg.Log, slog.Default())
 	options := []jwt.ParserOption{
 		jwt.WithValidMethods(slices.Collect(maps.Keys(methods))), jwt.WithStrictDecoding(),
 		jwt.WithTimeFunc(cfg.Now), jwt.WithLeeway(Leeway), jwt.WithIssuedAt(), jwt.WithIssuer(cfg.Issuer),
@@ -105,8 +104,8 @@ func (v *Verifier) SetKeys(keys []Key) error {
 // the wait for a JWK set when the token's key is not known yet.
 func (v *Verifier) Verify(ctx context.Context, token string) (Claims, error) {
 	token = strings.Trim(token, " \t\r\n\"") // as the answer of a backend may have it, which clients hand on as it is
-	if len(token) > MaxToken {
-		return Claims{}, refuse(TooLarge, "token: %d bytes, at most %d are allowed", len(token), MaxToken)
+	if len(token) > maxToken {
+		return Claims{}, refuse(TooLarge, "token: %d bytes, at most %d are allowed", len(token), maxToken)
 	}
 	if token == "" {
 		return Claims{}, refuse(Malformed, "token: missing")

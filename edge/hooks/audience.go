@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -61,16 +62,12 @@ type wish struct {
 
 // NewAudience makes a client.
 func NewAudience(cfg AudienceConfig) (*Audience, error) {
-	if cfg.Parallel == 0 {
-		cfg.Parallel = 8
-	}
+	cfg.Parallel = cmp.Or(cfg.Parallel, 8)
 	s, err := newSender(cfg.URL, cfg.AllowHTTP, cfg.Secrets, cfg.Parallel, askTimeout, cfg.Now)
 	if err != nil {
 		return nil, err
 	}
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	a := &Audience{sender: s, log: cfg.Log, queues: map[string][]wish{}}
 	a.ctx, a.stop = context.WithCancel(context.Background())
 	return a, nil
@@ -123,14 +120,12 @@ func (a *Audience) send(app string) {
 		delete(a.queues, app)
 	}
 	a.waiting -= n
-	a.running.Add(1)
-	go func() {
-		defer a.running.Done()
+	a.running.Go(func() {
 		contacts, err := a.ask(app, part)
 		for _, w := range part {
 			w.of.answered(w.user, contacts[w.user], err)
 		}
-	}()
+	})
 }
 
 // ask sends one request.

@@ -72,15 +72,13 @@ func (f *Feed) Opened(shard uint32, term, _ uint64, _ int64) {
 	w.news, w.back, w.done = make(chan struct{}, 1), make(chan rewind), make(chan struct{})
 	w.ctx, w.cancel = context.WithCancel(f.ctx)
 	f.workers[shard] = w
-	f.running.Add(1)
-	go func() {
-		defer f.running.Done()
+	f.running.Go(func() {
 		defer close(w.done)
 		if old != nil {
 			<-old.done // two would move one cursor
 		}
 		w.run()
-	}()
+	})
 }
 
 // Closed ends with a shard. It does not block: a request that is on the way is given up, and what it carried is sent
@@ -91,16 +89,14 @@ func (f *Feed) Closed(shard uint32, term uint64) {
 	if w := f.workers[shard]; w != nil && w.term <= term && f.ctx.Err() == nil {
 		w.cancel()
 		// It stays in the map until it has ended, so that the next one waits for it.
-		f.running.Add(1)
-		go func() {
-			defer f.running.Done()
+		f.running.Go(func() {
 			<-w.done
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			if f.workers[shard] == w {
 				delete(f.workers, shard)
 			}
-		}()
+		})
 	}
 }
 

@@ -1,6 +1,7 @@
 package hooks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,12 +55,8 @@ func New(cfg Config) (*Dispatcher, error) {
 	if cfg.Source == nil {
 		return nil, errors.New("hooks: no Source")
 	}
-	if cfg.Parallel == 0 {
-		cfg.Parallel = 8
-	}
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
+	cfg.Parallel = cmp.Or(cfg.Parallel, 8)
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	s, err := newSender(cfg.URL, cfg.AllowHTTP, cfg.Secrets, cfg.Parallel, timeout, cfg.Now)
 	if err != nil {
 		return nil, err

@@ -44,7 +44,7 @@ func newSender(
 		return nil, errors.New("webhook: a signing secret is required")
 	}
 	for _, secret := range secrets {
-		if err := CheckSecret(secret); err != nil {
+		if err := checkSecret(secret); err != nil {
 			return nil, err
 		}
 		key, err := standardwebhooks.NewWebhook(secret)
@@ -82,8 +82,8 @@ func CheckURL(to string, allowHTTP bool) error {
 	return fmt.Errorf("webhook: %q is not a URL such as https://app.example/hook", to)
 }
 
-// CheckSecret reports what is wrong with a secret. It never says the secret.
-func CheckSecret(secret string) error {
+// checkSecret reports what is wrong with a secret. It never says the secret.
+func checkSecret(secret string) error {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 	if err != nil || len(key) < 24 || bytes.HasPrefix(key, []byte("whsec_")) { // encoded twice, as by `base64` into a Kubernetes Secret's data
 		return errors.New("webhook: a secret must be whsec_ followed by 24 or more random bytes in base64, for example from: echo whsec_$(openssl rand -base64 32)")

@@ -2,6 +2,7 @@ package listen
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -40,9 +41,7 @@ type loaded struct {
 // LoadCertificate reads the files: the certificate with its chain, and the key. It
 // refuses a certificate that is not valid now.
 func LoadCertificate(certFile, keyFile string, log *slog.Logger) (*Certificate, error) {
-	if log == nil {
-		log = slog.Default()
-	}
+	log = cmp.Or(log, slog.Default())
 	c := &Certificate{certFile: certFile, keyFile: keyFile, log: log, asked: make(chan struct{}, 1)}
 	content, err := c.read()
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 )
 
@@ -33,12 +34,7 @@ func ParseProxies(list []string) (Proxies, error) {
 }
 
 func (p Proxies) trusts(addr netip.Addr) bool {
-	for _, prefix := range p {
-		if prefix.Contains(addr) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p, func(prefix netip.Prefix) bool { return prefix.Contains(addr) })
 }
 
 // Client is the address of the client that a request comes from: the peer's, or, if
@@ -73,10 +69,9 @@ func (p Proxies) Client(r *http.Request) netip.Addr {
 // proxy. An entry that is no address ends the walk at the proxy that wrote it.
 func (p Proxies) stranger(peer netip.Addr, lines []string, read func(string) string) netip.Addr {
 	found := peer
-	for i := len(lines) - 1; i >= 0; i-- {
-		entries := strings.Split(lines[i], ",")
-		for j := len(entries) - 1; j >= 0; j-- {
-			addr, ok := parseAddr(read(strings.TrimSpace(entries[j])))
+	for _, line := range slices.Backward(lines) {
+		for _, entry := range slices.Backward(strings.Split(line, ",")) {
+			addr, ok := parseAddr(read(strings.TrimSpace(entry)))
 			if !ok {
 				return found
 			}

@@ -30,7 +30,9 @@ func (s *socket) Readable(ended bool) {
 	if ended {
 		s.conn.End()
 	}
-	s.source.Signal(s.conn, s.read)
+	if s.source.Note() {
+		go s.source.Run(s.conn, s.read)
+	}
 }
 
 func (s *socket) read() {

@@ -40,20 +40,12 @@ type Source struct {
 	events atomic.Int32
 }
 
-// Signal notes an event and runs read in a new goroutine unless one runs already.
-// read is called when c has something to read, and returns when nothing is left. (It may find nothing when an earlier read
-// was quicker than the event that told of it; then it waits in the read.)
-func (s *Source) Signal(c *Conn, read func()) {
-	if s.Note() {
-		go s.Run(c, read)
-	}
-}
-
 // Note notes an event. If it reports true, the caller must have Run called.
 func (s *Source) Note() bool { return s.events.Add(1) == 1 }
 
 // Run reads, and again if events came meanwhile. Those may tell of what has been read
-// already, so it looks first.
+// already, so it looks first. read is called when c has something to read, and returns when nothing is left. It may
+// find nothing if an earlier read was quicker than the event; then it waits in the read.
 func (s *Source) Run(c *Conn, read func()) {
 	for first := true; ; first = false {
 		seen := s.events.Load()

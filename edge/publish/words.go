@@ -1,6 +1,10 @@
 package publish
 
-import "muster/actors/presence"
+import (
+	"cmp"
+	"muster/actors/presence"
+	"slices"
+)
 
 // Words of the wire for the numbers of package presence.
 var (
@@ -20,10 +24,7 @@ var (
 
 // ClassOf is the number of a class, normal if there is none; false for a word that is none.
 func ClassOf(w string) (uint32, bool) {
-	if w == "" {
-		w = classes[presence.Normal]
-	}
-	return number(classes[:], w)
+	return number(classes[:], cmp.Or(w, classes[presence.Normal]))
 }
 
 // Action is the number of a change of a contact; false for a word that is none.
@@ -43,10 +44,8 @@ func word(words []string, n uint32) string {
 }
 
 func number(words []string, w string) (uint32, bool) {
-	for i, known := range words {
-		if known == w && w != "" {
-			return uint32(i), true
-		}
+	if i := slices.Index(words, w); i >= 0 && w != "" {
+		return uint32(i), true
 	}
 	return 0, false
 }

@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"muster/actors/link"
+	"muster/edge/publish"
 	"muster/edge/request"
 )
 
@@ -120,7 +121,7 @@ func (s *Server) ask(ctx context.Context, question func() *link.Up) (*link.Down,
 			if code == link.Code_OK || code == link.Code_NOT_FOUND {
 				return d, nil
 			}
-			if err = errors.New(why); !passes(code) {
+			if err = errors.New(why); !publish.Unsettled(code) {
 				return nil, refusal{http.StatusInternalServerError, why}
 			}
 		}

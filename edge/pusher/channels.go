@@ -14,6 +14,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/hub"
+	"muster/edge/publish"
 	"muster/edge/request"
 )
 
@@ -95,7 +96,7 @@ func (s *Server) askPlace(h *hub.Hub, sub *subscription) {
 	h.CallNow(sub.shard, sub.place(), nil, func(d *link.Down) {
 		switch ch, r := s.channelOf(sub), d.GetRoom(); {
 		case ch == nil:
-		case r == nil || passes(r.Code):
+		case r == nil || publish.Unsettled(r.Code):
 			time.AfterFunc(askAgain+rand.N(askAgain), func() {
 				s.inTurn(sub.shard, func(h *hub.Hub) { s.askPlace(h, sub) })
 			})
@@ -108,11 +109,6 @@ func (s *Server) askPlace(h *hub.Hub, sub *subscription) {
 			sub.client.write(refusalOf(sub.channel, r))
 		}
 	})
-}
-
-// passes reports a refusal that will be over soon.
-func passes(c link.Code) bool {
-	return c == link.Code_MOVING || c == link.Code_BUSY || c == link.Code_UNAVAILABLE || c == link.Code_UNKNOWN_OUTCOME
 }
 
 func refusalOf(channel string, r *link.RoomReply) []byte {

@@ -36,20 +36,20 @@ func (d *Dispatcher) Authenticate(token, addr string) (auth.Claims, *wire.Error)
 		return claims, nil
 	}
 	d.Count.BadTokens.Add(1)
-	var why *auth.Error
-	if !errors.As(err, &why) {
+	why, ok := errors.AsType[*auth.Error](err)
+	if !ok {
 		why = &auth.Error{Reason: auth.Unavailable, Message: "the token could not be checked"}
 		d.cfg.Log.Error("edge: token check failed", "error", err)
 	}
-	level, bad := slog.LevelWarn, wire.CodeUnauthorized.Error(why.Message, 0)
+	level, retry := slog.LevelWarn, time.Duration(0)
 	switch why.Reason {
 	case auth.Expired: // this happens to every client
-		level, bad = slog.LevelInfo, wire.CodeTokenExpired.Error(why.Message, 0)
+		level = slog.LevelInfo
 	case auth.Unavailable:
-		bad = wire.CodeNotReady.Error(why.Message, time.Second)
+		retry = time.Second
 	}
 	d.cfg.Log.Log(context.Background(), level, "a token was rejected", "why", why.Message, "client", addr)
-	return claims, bad
+	return claims, why.Code().Error(why.Message, retry)
 }
 
 // authenticateSocket verifies the token in a command. If that fails, it rejects the command and closes the socket.
