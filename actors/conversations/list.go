@@ -75,14 +75,12 @@ func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel
 	m, _ := in.Message.(*schema.Message)
 	_, membership := m.GetWhat().(*schema.Message_Member)
 	switch {
-	case c.GetConversations() != nil:
-		out.Reply = listConversations(rows)
-	case c.GetConversation() != nil:
-		out.Reply = l.changeSettings(c.GetConversation(), rows, &out)
-	case c.GetSend() != nil:
+	case c.GetSend() != nil: // it deduplicates itself
 		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.handleSend(in) })
-	case c.GetScheduled() != nil:
-		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.handleScheduled(in) })
+	case c != nil:
+		out.Reply = kernel.Deduplicate(now.UnixMilli(), in, rows, &out,
+			func(*kernel.DedupeRecord) kernel.Reply { return l.handleCommand(now, in, rows, &out) },
+			func(*kernel.DedupeRecord) kernel.Reply { return kernel.Reply{} })
 	case in.Timer:
 		out.Reply = withSchedule(now, rows, &out, (*schedule).sendDue)
 	case m.GetFailed() != nil:
@@ -93,6 +91,18 @@ func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel
 		out.Reply = kernel.Reject(core.BadRequest, "unknown command")
 	}
 	return out
+}
+
+func (l *list) handleCommand(now time.Time, in *kernel.Input, rows core.Rows, out *kernel.Output) kernel.Reply {
+	switch c := in.Command; {
+	case c.GetConversations() != nil:
+		return listConversations(rows)
+	case c.GetConversation() != nil:
+		return l.changeSettings(c.GetConversation(), rows, out)
+	case c.GetScheduled() != nil:
+		return withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.handleScheduled(in) })
+	}
+	return kernel.Reject(core.BadRequest, "unknown command")
 }
 
 // listConversations returns the rooms with the user's settings. The edge node gets the rest from each room.

@@ -46,3 +46,30 @@ func RejectExpiredID() Reply {
 func RejectReusedID() Reply {
 	return Reject(core.IDReused, "client_id was already used with a different body")
 }
+
+// Deduplicate calls apply unless the command's client ID was applied before, and records the ID if apply succeeds.
+// apply may set the record's Offset to identify its result. For a retry, it calls repeat with that record instead.
+//
+// A command that waits is recorded in its first step. If it is rejected when it resumes, the record is deleted.
+func Deduplicate(now int64, in *Input, rows core.Rows, out *Output, apply, repeat func(*DedupeRecord) Reply) Reply {
+	record, row := &DedupeRecord{}, DedupeRow(in.User, in.ClientID)
+	switch {
+	case in.ClientID.IsZero():
+		return apply(record)
+	case in.Resumed:
+	case rows.Get(row, record):
+		if record.Digest != in.Digest {
+			return RejectReusedID()
+		}
+		return repeat(record)
+	case in.ClientID.Expired(now):
+		return RejectExpiredID()
+	}
+	r := apply(record)
+	if record.At, record.Digest = now, in.Digest; r.OK() && !in.Resumed {
+		out.Writes = append(out.Writes, core.Put{Row: row, Value: record})
+	} else if !r.OK() && in.Resumed {
+		out.Writes = append(out.Writes, core.Put{Row: row})
+	}
+	return r
+}

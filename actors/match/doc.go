@@ -21,6 +21,7 @@
 //	tickets.go              creating and ending tickets
 //	matches.go              creating a match, and the answers from its lobby
 //	leases.go               the commands of an external matcher
+//	dedupe.go               the reply to a retried command
 //	pool.go, attributes.go  a pool's rules; the attributes of a ticket
 //	search.go               finding tickets that fit each other
 package match

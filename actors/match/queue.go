@@ -120,14 +120,14 @@ type step struct {
 }
 
 // Step implements kernel.Actor.
-func (q *queue) Step(now time.Time, in *kernel.Input, _ core.Rows) (out kernel.Output) {
+func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
 	q.Touch(now, in)
 	s := &step{queue: q, now: now.UnixMilli(), in: in, out: &out}
 	out.Effects = &s.effects
 	numbers := q.head.Numbers
 	switch m, _ := in.Message.(*seating.Message); {
 	case in.Command != nil:
-		out.Reply = s.handleCommand()
+		out.Reply = kernel.Deduplicate(s.now, in, rows, &out, s.applyCommand, s.answerRetry)
 	case m.GetVerdict() != nil:
 		s.applyVerdict(m.GetVerdict())
 	case m.GetMatchNews() != nil:

@@ -203,3 +203,34 @@ func (o *outbox) ageSenders(now int64, out *Output) {
 		})
 	}
 }
+
+// OwnCommands is the sender under which the dedupe rows of a user's own commands are stored. No user has this ID.
+const OwnCommands = "\x00"
+
+// Attempt identifies one of the user's own commands that has a client ID.
+type Attempt struct {
+	ID     ID
+	Digest uint64 // a hash of the command's content
+	Known  *Known // the ID's committed dedupe row; nil if there is none
+}
+
+// StepOnce is Step for a command with a client ID. A retry changes nothing. A command that was rejected, even in part,
+// is not recorded.
+func (u *User) StepOnce(now time.Time, in Input, a *Attempt) Output {
+	t := now.UnixMilli()
+	reply, answered := u.dedupe(t, &Publish{Sender: OwnCommands, ID: a.ID, Digest: a.Digest, Known: a.Known})
+	if !answered {
+		out := u.Step(now, in)
+		if out.Reply.Code == OK && len(out.Reply.Refused) == 0 {
+			u.needOptional().ids.put(sentID{OwnCommands, a.ID}, Known{Digest: a.Digest}, t)
+			out.Records = append(out.Records, DedupeSet{OwnCommands, a.ID, 0, 0, instant(t), a.Digest})
+		}
+		return out
+	}
+	out := u.Step(now, Wake{}) // the shard counts one step for each input
+	out.Reply = Reply{Code: reply.Code, Message: reply.Message}
+	if c, ok := in.(Contact); ok && reply.Code == OK {
+		out.Reply.Relation = &RelationRow{c.User, u.relations().of(c.User).bits.Shown()}
+	}
+	return out
+}

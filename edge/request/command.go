@@ -102,6 +102,10 @@ func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 		case l.Spec.Owner != wire.CommandSpec_CLUSTER:
 			up.Shard = link.ShardOf(from.App, link.KindUser, from.User)
 		}
+		if act := up.GetAct(); act != nil && l.Spec.Owner == wire.CommandSpec_USER { // translations don't set it
+			_, clientID := l.address(from, c)
+			act.Id = encodeID(clientID)
+		}
 		list = append(list, up)
 	}
 	return list

@@ -31,7 +31,8 @@ var translations = map[string]exchange{
 	"webpush.key": {[]ask{askWebpushKey}, webpushKeyReply},
 }
 
-// acts wraps functions that translate a method's message into changes of the caller's user.
+// acts wraps functions that translate a method's message into changes of the caller's user. A command that is
+// deduplicated must become one change, because its client_id is recorded with the first.
 func acts[M any](of func(*wire.Command) M, translate ...func(Caller, M) *link.Act) (asks []ask) {
 	for _, f := range translate {
 		asks = append(asks, func(from Caller, c *wire.Command) *link.Up {
@@ -61,10 +62,7 @@ func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
 		What: &link.Act_Command{Command: c}, Attributes: from.attributesFor(c),
 	}
 	room, clientID := l.address(from, c)
-	if clientID != "" {
-		id, _ := ClientID(clientID)
-		a.Id = id[:]
-	}
+	a.Id = encodeID(clientID)
 	scheduled := c.GetSend().GetDue() != 0 // it waits in the sender's conversation list
 	if owner := l.Spec.Owner; scheduled || owner == wire.CommandSpec_CONVERSATIONS || owner == wire.CommandSpec_SEATS {
 		a.List = true
@@ -72,6 +70,15 @@ func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
 		a.Room = room
 	}
 	return &link.Up{Body: &link.Up_Act{Act: a}}
+}
+
+// encodeID returns a valid client_id as the 16 bytes of Act.Id, or nil if it is empty.
+func encodeID(clientID string) []byte {
+	if clientID == "" {
+		return nil
+	}
+	id, _ := ClientID(clientID)
+	return id[:]
 }
 
 // forwardedReply unwraps the owner's reply. The caller may set the result's fields, but its body is shared.
@@ -82,11 +89,12 @@ func (l *Command) forwardedReply(c *wire.Command, d *link.Down) *wire.Reply {
 	return l.Done(c)
 }
 
-// address returns the room or pool that a request is for, and its idempotency key. Either can be empty. A pool is in
-// the shard that a room of the same name would be in. The generator ensures that the fields used here exist.
+// address returns the room or pool that a request is for, and the client_id that its owner deduplicates it by. Either
+// can be empty. A pool is in the shard that a room of the same name would be in. The generator ensures that the fields
+// used here exist.
 func (l *Command) address(from Caller, c *wire.Command) (room, clientID string) {
 	m := l.message(c)
-	if l.Spec.Retry == wire.CommandSpec_CLIENT_ID {
+	if l.Spec.Deduplicates() {
 		clientID = m.(interface{ GetClientId() string }).GetClientId()
 	}
 	switch l.Spec.Owner {
@@ -127,13 +135,13 @@ func (l *Command) checkRoom(from Caller, c *wire.Command) *Fault {
 	return checkPersistentID(room).In(l.Name + ".room")
 }
 
-// checkAddress validates what is needed to forward a request to a durable actor.
+// checkAddress validates what is needed to forward a request to its owner.
 func (l *Command) checkAddress(from Caller, c *wire.Command) *Fault {
 	switch l.Spec.Owner {
-	case wire.CommandSpec_EDGE, wire.CommandSpec_USER, wire.CommandSpec_CLUSTER:
+	case wire.CommandSpec_EDGE, wire.CommandSpec_CLUSTER:
 		return nil
 	}
-	if !from.AnyUser() {
+	if l.Spec.Owner != wire.CommandSpec_USER && !from.AnyUser() {
 		return NotUpgraded(l.Name)
 	}
 	room, clientID := l.address(from, c)

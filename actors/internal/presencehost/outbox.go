@@ -9,11 +9,14 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/userrow"
+	"muster/actors/shard"
 )
 
 // maxBatch is how many bytes of bodies one message to an edge node carries.
@@ -125,6 +128,16 @@ func (u *user) completeInput(in presence.Input, now time.Time) (presence.Input, 
 		return in, nil
 	}
 	return in, nil
+}
+
+// attemptOf returns the client ID of a command with its dedupe row, or nil if the command has no ID.
+func (u *user) attemptOf(act *link.Act) (*presence.Attempt, error) {
+	if len(act.GetId()) != len(presence.ID{}) {
+		return nil, nil
+	}
+	content, _ := proto.MarshalOptions{Deterministic: true}.Marshal(&link.Act{What: act.What}) // its text is UTF-8
+	known, err := u.readDedupe(row.DedupeKey(u.Name(), presence.OwnCommands, presence.ID(act.Id)))
+	return &presence.Attempt{ID: presence.ID(act.Id), Digest: shard.Digest(string(content)), Known: known}, err
 }
 
 // readDedupe returns nil if there is no such row.

@@ -20,8 +20,9 @@ type user struct {
 
 // input is an input for a user, with the message to answer, which may be nil.
 type input struct {
-	in    presence.Input
-	cause *link.Up
+	in      presence.Input
+	cause   *link.Up
+	attempt *presence.Attempt // nil unless the input is a command with a client ID
 }
 
 // read fills in the answer to a query from a user's state. The answer follows the user's earlier output.
@@ -65,13 +66,14 @@ func (h *Host) deliver(to presence.ToUser, cause *link.Up, now time.Time) {
 		h.graph.request(to.Key, now)
 	}
 	in, err := u.completeInput(to.In, now)
-	if err != nil {
+	attempt, readErr := u.attemptOf(cause.GetAct())
+	if err := errors.Join(err, readErr); err != nil {
 		u.Stop()
 		h.park(to.Key, err, now)
 		h.shard.Reject(cause, link.Code_BUSY, shard.Suspended)
 		return
 	}
-	u.Post(&input{in, cause})
+	u.Post(&input{in, cause, attempt})
 }
 
 func (u *user) Deadline() (time.Time, bool) { return u.state.Deadline() }
@@ -79,9 +81,9 @@ func (u *user) Deadline() (time.Time, bool) { return u.state.Deadline() }
 func (u *user) Handle(msg any, now time.Time) {
 	switch m := msg.(type) {
 	case *input:
-		u.step(m.in, m.cause, now)
+		u.step(m.in, m.cause, m.attempt, now)
 	case shard.Tick:
-		u.step(presence.Tick{}, nil, now)
+		u.step(presence.Tick{}, nil, nil, now)
 	case *read:
 		m.fill(u.state)
 		u.Emit(&result{Result: shard.Result{To: m.query.From, Reply: m.query.Message()}, user: u, silent: true})
@@ -95,9 +97,14 @@ func (u *user) Drained() {
 }
 
 // step applies an input and proposes its records. The rest of its output waits until they are committed.
-func (u *user) step(in presence.Input, cause *link.Up, now time.Time) {
+func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt, now time.Time) {
 	h, activeUntil := u.host, u.state.ActiveUntil()
-	out := u.state.Step(now, in)
+	var out presence.Output
+	if attempt == nil {
+		out = u.state.Step(now, in)
+	} else {
+		out = u.state.StepOnce(now, in, attempt)
+	}
 	out.Records = userrow.ForVersion(out.Records, h.shard.Config.Records())
 	p, err := h.records.store(u, out.Records, now)
 	if err != nil && isReport(in) {

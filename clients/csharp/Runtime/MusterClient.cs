@@ -114,9 +114,9 @@ namespace Muster {
 
 		/// <summary>
 		/// Sends any command in docs/reference/protocol.md and returns its reply, or throws a
-		/// <see cref="MusterException"/>. A command with a ClientId waits for a connection and is retried idempotently,
-		/// and messages to one room stay in order. Any other command waits up to 10 s for a connection, and fails if
-		/// the connection drops before the reply. A cancelled command may still be applied.
+		/// <see cref="MusterException"/>. A command that its table marks as retried waits for a connection and is
+		/// retried idempotently, and messages to one room stay in order. Any other command waits up to 10 s for a
+		/// connection, and fails if the connection drops before the reply. A cancelled command may still be applied.
 		/// </summary>
 		public async Task<T> CallAsync<T>(Request<T> request, CancellationToken cancel = default(CancellationToken))
 			where T : Message {

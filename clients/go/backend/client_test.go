@@ -192,3 +192,15 @@ func TestAllOnlineTakesWholePagesOnly(t *testing.T) {
 		}
 	})
 }
+
+func TestWithClientID(t *testing.T) {
+	c, n := over(done)
+	c = c.As("ann").WithClientID("mine")
+	err := c.QuitRoom(t.Context(), "a:b")
+	if err != nil || n.targets[0] != "a/v1/rooms/a:b/quit?client_id=mine&user=ann" {
+		t.Errorf("sent %v: %v", n.targets, err)
+	}
+	if _, err := c.Send(t.Context(), "a:b", SendRequest{Body: 1}); !errors.Is(err, ErrBadRequest) {
+		t.Errorf("a call with a body did not reject the ID: %v", err)
+	}
+}

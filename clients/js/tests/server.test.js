@@ -183,3 +183,10 @@ test("a listener takes a raw body, and names one that was parsed or is too long"
     assert.match(said, want);
   }
 });
+
+test("a write without a body takes its client_id from the options", async () => {
+  const { api, sent } = over(done);
+  await api.as("ann").quitRoom("a:b", { client_id: "mine" });
+  assert.equal(sent[0].target, "a/v1/rooms/a%3Ab/quit?user=ann&client_id=mine");
+  await assert.rejects(api.send("a:b", { body: 1 }, { client_id: "mine" }), { name: "BAD_REQUEST" });
+});

@@ -1,0 +1,41 @@
+package match
+
+import (
+	"cmp"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// applyCommand handles a command, and notes in its dedupe record the ticket or lease that it returned.
+func (s *step) applyCommand(record *kernel.DedupeRecord) kernel.Reply {
+	r := s.handleCommand()
+	record.Offset = cmp.Or(r.Body.GetQueueJoin().GetId(), r.Body.GetQueueClaim().GetClaim())
+	return r
+}
+
+// answerRetry returns the current state of the ticket or lease that the command's first attempt returned.
+func (s *step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
+	switch c := s.in.Command; {
+	case c.GetQueueJoin() != nil:
+		shown := &wire.Ticket{
+			Id: first.Offset, Pool: s.name, State: ended, Users: []string{s.in.User},
+			Since: uint64(first.At), Until: uint64(s.now),
+		}
+		if i, found := s.findTicket(first.Offset); found {
+			shown, s.out.Wait = publicTicket(s.tickets[i]), s.tickets[i].Ticket.State == ""
+		}
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown}}}
+	case c.GetQueueClaim() != nil && first.Offset != 0:
+		lease := &wire.QueueClaimReply{Claim: first.Offset, Until: uint64(first.At + leaseMs)}
+		for _, t := range s.tickets {
+			if t.Lease == lease.Claim && t.LeasedUntil > s.now && t.Ticket.Room == "" {
+				lease.Tickets = append(lease.Tickets, proto.CloneOf(t.Ticket))
+			}
+		}
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueClaim{QueueClaim: lease}}}
+	}
+	return kernel.Reply{}
+}
