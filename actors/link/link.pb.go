@@ -6660,6 +6660,8 @@ type RoomSaid struct {
 	Large         bool                   `protobuf:"varint,6,opt,name=large,proto3" json:"large,omitempty"`       // those who only follow the room are told how it stands now and then instead
 	Withheld      bool                   `protobuf:"varint,7,opt,name=withheld,proto3" json:"withheld,omitempty"` // there is an entry that not all may see: everybody has to read the log
 	Users         []string               `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`        // with user: and for these
+	Redacted      *wire.Push             `protobuf:"bytes,45,opt,name=redacted,proto3" json:"redacted,omitempty"` // if set, subscribers who are not insiders receive these entries instead of push
+	Insiders      []string               `protobuf:"bytes,46,rep,name=insiders,proto3" json:"insiders,omitempty"` // sorted
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6746,6 +6748,20 @@ func (x *RoomSaid) GetWithheld() bool {
 func (x *RoomSaid) GetUsers() []string {
 	if x != nil {
 		return x.Users
+	}
+	return nil
+}
+
+func (x *RoomSaid) GetRedacted() *wire.Push {
+	if x != nil {
+		return x.Redacted
+	}
+	return nil
+}
+
+func (x *RoomSaid) GetInsiders() []string {
+	if x != nil {
+		return x.Insiders
 	}
 	return nil
 }
@@ -10198,7 +10214,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05leave\x18\x06 \x03(\v2\x15.muster.link.OccupantR\x05leave\x12\x14\n" +
 	"\x05count\x18\a \x01(\rR\x05count\x12\x10\n" +
 	"\x03all\x18\b \x01(\bR\x03all\x12\x12\n" +
-	"\x04mode\x18\t \x01(\tR\x04mode\"\xc9\x01\n" +
+	"\x04mode\x18\t \x01(\tR\x04mode\"\x92\x02\n" +
 	"\bRoomSaid\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12#\n" +
@@ -10207,7 +10223,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06joined\x18\x05 \x01(\tR\x06joined\x12\x14\n" +
 	"\x05large\x18\x06 \x01(\bR\x05large\x12\x1a\n" +
 	"\bwithheld\x18\a \x01(\bR\bwithheld\x12\x14\n" +
-	"\x05users\x18\b \x03(\tR\x05users\"l\n" +
+	"\x05users\x18\b \x03(\tR\x05users\x12+\n" +
+	"\bredacted\x18- \x01(\v2\x0f.muster.v1.PushR\bredacted\x12\x1a\n" +
+	"\binsiders\x18. \x03(\tR\binsiders\"l\n" +
 	"\x06Follow\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -10703,51 +10721,52 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	60,  // 101: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	60,  // 102: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
 	101, // 103: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	101, // 104: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 105: muster.link.Following.code:type_name -> muster.link.Code
-	69,  // 106: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	102, // 107: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	103, // 108: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	71,  // 109: muster.link.Find.quick:type_name -> muster.link.Quick
-	104, // 110: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	105, // 111: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	95,  // 112: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	96,  // 113: muster.link.Ask.explain:type_name -> muster.link.Explain
-	91,  // 114: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	92,  // 115: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	93,  // 116: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	90,  // 117: muster.link.Ask.sights:type_name -> muster.link.Sights
-	89,  // 118: muster.link.Ask.naming:type_name -> muster.link.Naming
-	86,  // 119: muster.link.Ask.consent:type_name -> muster.link.Consent
-	83,  // 120: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	74,  // 121: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	73,  // 122: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	82,  // 123: muster.link.Ask.erased:type_name -> muster.link.Erased
-	70,  // 124: muster.link.Ask.find:type_name -> muster.link.Find
-	87,  // 125: muster.link.Ask.party:type_name -> muster.link.Party
-	77,  // 126: muster.link.Ask.relay:type_name -> muster.link.Relay
-	81,  // 127: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	79,  // 128: muster.link.Ask.census:type_name -> muster.link.Census
-	97,  // 129: muster.link.Relay.answer:type_name -> muster.link.Answer
-	78,  // 130: muster.link.Relay.post:type_name -> muster.link.Post
-	79,  // 131: muster.link.Relay.census:type_name -> muster.link.Census
-	0,   // 132: muster.link.Answer.code:type_name -> muster.link.Code
-	44,  // 133: muster.link.Answer.rows:type_name -> muster.link.Row
-	98,  // 134: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	16,  // 135: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	94,  // 136: muster.link.Answer.events:type_name -> muster.link.Event
-	85,  // 137: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	84,  // 138: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	72,  // 139: muster.link.Answer.found:type_name -> muster.link.Found
-	88,  // 140: muster.link.Answer.party:type_name -> muster.link.Companion
-	75,  // 141: muster.link.Answer.channels:type_name -> muster.link.Channel
-	48,  // 142: muster.link.Answer.self:type_name -> muster.link.SelfView
-	80,  // 143: muster.link.Answer.counted:type_name -> muster.link.Counted
-	144, // [144:144] is the sub-list for method output_type
-	144, // [144:144] is the sub-list for method input_type
-	144, // [144:144] is the sub-list for extension type_name
-	144, // [144:144] is the sub-list for extension extendee
-	0,   // [0:144] is the sub-list for field type_name
+	101, // 104: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	101, // 105: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 106: muster.link.Following.code:type_name -> muster.link.Code
+	69,  // 107: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	102, // 108: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	103, // 109: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	71,  // 110: muster.link.Find.quick:type_name -> muster.link.Quick
+	104, // 111: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	105, // 112: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	95,  // 113: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	96,  // 114: muster.link.Ask.explain:type_name -> muster.link.Explain
+	91,  // 115: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	92,  // 116: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	93,  // 117: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	90,  // 118: muster.link.Ask.sights:type_name -> muster.link.Sights
+	89,  // 119: muster.link.Ask.naming:type_name -> muster.link.Naming
+	86,  // 120: muster.link.Ask.consent:type_name -> muster.link.Consent
+	83,  // 121: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	74,  // 122: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	73,  // 123: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	82,  // 124: muster.link.Ask.erased:type_name -> muster.link.Erased
+	70,  // 125: muster.link.Ask.find:type_name -> muster.link.Find
+	87,  // 126: muster.link.Ask.party:type_name -> muster.link.Party
+	77,  // 127: muster.link.Ask.relay:type_name -> muster.link.Relay
+	81,  // 128: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	79,  // 129: muster.link.Ask.census:type_name -> muster.link.Census
+	97,  // 130: muster.link.Relay.answer:type_name -> muster.link.Answer
+	78,  // 131: muster.link.Relay.post:type_name -> muster.link.Post
+	79,  // 132: muster.link.Relay.census:type_name -> muster.link.Census
+	0,   // 133: muster.link.Answer.code:type_name -> muster.link.Code
+	44,  // 134: muster.link.Answer.rows:type_name -> muster.link.Row
+	98,  // 135: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	16,  // 136: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	94,  // 137: muster.link.Answer.events:type_name -> muster.link.Event
+	85,  // 138: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	84,  // 139: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	72,  // 140: muster.link.Answer.found:type_name -> muster.link.Found
+	88,  // 141: muster.link.Answer.party:type_name -> muster.link.Companion
+	75,  // 142: muster.link.Answer.channels:type_name -> muster.link.Channel
+	48,  // 143: muster.link.Answer.self:type_name -> muster.link.SelfView
+	80,  // 144: muster.link.Answer.counted:type_name -> muster.link.Counted
+	145, // [145:145] is the sub-list for method output_type
+	145, // [145:145] is the sub-list for method input_type
+	145, // [145:145] is the sub-list for extension type_name
+	145, // [145:145] is the sub-list for extension extendee
+	0,   // [0:145] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }

@@ -127,7 +127,7 @@ func (c Commands) RoomQuit(ctx context.Context, m *wire.RoomQuit) (*wire.Empty, 
 	return r.GetRoomQuit(), err
 }
 
-// RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest.
+// RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. Only your backend can add members to a closed room, or add a user whose ban is final.
 func (c Commands) RoomAdd(ctx context.Context, m *wire.RoomAdd) (*wire.RoomState, error) {
 	m = overlay(new(wire.RoomAdd), m)
 	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}})

@@ -2311,6 +2311,7 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	b = putRaw(b, start, `"self":`, x.Self)
 	b = putNumber(b, start, `"place":`, x.Place)
+	b = putBool(b, start, `"closed_final":`, x.ClosedFinal)
 	return append(b, '}')
 }
 
@@ -2357,6 +2358,8 @@ func (x *RoomState) decodeJSON(d *jx.Decoder) error {
 			f.raw(13, "self", &x.Self)
 		case "place":
 			number(&f, 14, "place", &x.Place)
+		case "closed_final":
+			f.boolean(15, "closed_final", &x.ClosedFinal)
 		default:
 			f.skip()
 		}
@@ -2410,6 +2413,7 @@ func (x *RoomSet) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"if_ver":`, x.IfVer)
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putNumber(b, start, `"term":`, x.Term)
+	b = putBool(b, start, `"final":`, x.Final)
 	return append(b, '}')
 }
 
@@ -2435,6 +2439,8 @@ func (x *RoomSet) decodeJSON(d *jx.Decoder) error {
 			f.str(4, "client_id", &x.ClientId)
 		case "term":
 			number(&f, 5, "term", &x.Term)
+		case "final":
+			f.boolean(6, "final", &x.Final)
 		default:
 			f.skip()
 		}
@@ -3729,6 +3735,7 @@ func (x *RoomRemove) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"until":`, x.Until)
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putNumber(b, start, `"term":`, x.Term)
+	b = putBool(b, start, `"final":`, x.Final)
 	return append(b, '}')
 }
 
@@ -3748,6 +3755,8 @@ func (x *RoomRemove) decodeJSON(d *jx.Decoder) error {
 			f.str(4, "client_id", &x.ClientId)
 		case "term":
 			number(&f, 5, "term", &x.Term)
+		case "final":
+			f.boolean(6, "final", &x.Final)
 		default:
 			f.skip()
 		}
@@ -3976,6 +3985,7 @@ func (x *RoomMute) AppendJSON(b []byte) []byte {
 	b = putStrings(b, start, `"users":`, x.Users)
 	b = putNumber(b, start, `"until":`, x.Until)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putBool(b, start, `"final":`, x.Final)
 	return append(b, '}')
 }
 
@@ -3991,6 +4001,8 @@ func (x *RoomMute) decodeJSON(d *jx.Decoder) error {
 			number(&f, 2, "until", &x.Until)
 		case "client_id":
 			f.str(3, "client_id", &x.ClientId)
+		case "final":
+			f.boolean(4, "final", &x.Final)
 		default:
 			f.skip()
 		}
@@ -4100,6 +4112,8 @@ func (x *RoomMember) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"since":`, x.Since)
 	b = putNumber(b, start, `"banned_until":`, x.BannedUntil)
 	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
+	b = putBool(b, start, `"ban_final":`, x.BanFinal)
+	b = putBool(b, start, `"mute_final":`, x.MuteFinal)
 	return append(b, '}')
 }
 
@@ -4117,6 +4131,10 @@ func (x *RoomMember) decodeJSON(d *jx.Decoder) error {
 			number(&f, 3, "banned_until", &x.BannedUntil)
 		case "muted_until":
 			number(&f, 4, "muted_until", &x.MutedUntil)
+		case "ban_final":
+			f.boolean(5, "ban_final", &x.BanFinal)
+		case "mute_final":
+			f.boolean(6, "mute_final", &x.MuteFinal)
 		default:
 			f.skip()
 		}

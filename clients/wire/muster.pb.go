@@ -3481,7 +3481,8 @@ func (x *ConnectReply) GetMadeRooms() bool {
 	return false
 }
 
-// Refresh replaces the token of a live session, so that the session can outlast the old token.
+// Refresh replaces the token of a live session, so that the session can outlast the old token. Before the reply, the
+// session loses the watches, rooms, subscriptions and status claims that the new token's `caps` do not allow.
 type Refresh struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A new JWT for the same user.
@@ -5220,7 +5221,9 @@ type RoomState struct {
 	// For a lobby, the private part of the user's member data.
 	Self string `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`
 	// For a lobby, the user's position on the waitlist. 1 means that the user is next.
-	Place         uint32 `protobuf:"varint,21,opt,name=place,proto3" json:"place,omitempty"`
+	Place uint32 `protobuf:"varint,21,opt,name=place,proto3" json:"place,omitempty"`
+	// True if the room is closed and only your backend can reopen it.
+	ClosedFinal   bool `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5360,6 +5363,13 @@ func (x *RoomState) GetPlace() uint32 {
 	return 0
 }
 
+func (x *RoomState) GetClosedFinal() bool {
+	if x != nil {
+		return x.ClosedFinal
+	}
+	return false
+}
+
 // RoomDocument is custom data stored with a room. Each part is a JSON object with its own readers.
 type RoomDocument struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5450,7 +5460,10 @@ type RoomSet struct {
 	// copy of it arrives late.
 	ClientId string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.
-	Term          uint64 `protobuf:"varint,30,opt,name=term,proto3" json:"term,omitempty"`
+	Term uint64 `protobuf:"varint,30,opt,name=term,proto3" json:"term,omitempty"`
+	// If true, the closure is final: no client can reopen, change or end the room, not even the owner. Requires
+	// `settings.closed` to be true. Only your backend can set this.
+	Final         bool `protobuf:"varint,45,opt,name=final,proto3" json:"final,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5525,6 +5538,13 @@ func (x *RoomSet) GetTerm() uint64 {
 		return x.Term
 	}
 	return 0
+}
+
+func (x *RoomSet) GetFinal() bool {
+	if x != nil {
+		return x.Final
+	}
+	return false
 }
 
 // RoomSettings holds the permissions and limits of a persistent room. An omitted setting keeps its current or default
@@ -8424,6 +8444,7 @@ func (x *RoomQuit) GetClientId() string {
 // RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only
 // the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too
 // many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest.
+// Only your backend can add members to a closed room, or add a user whose ban is final.
 type RoomAdd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The room ID.
@@ -8515,7 +8536,10 @@ type RoomRemove struct {
 	// copy of it arrives late.
 	ClientId string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.
-	Term          uint64 `protobuf:"varint,30,opt,name=term,proto3" json:"term,omitempty"`
+	Term uint64 `protobuf:"varint,30,opt,name=term,proto3" json:"term,omitempty"`
+	// If true, the ban is final: no client can lift or change it, not even the owner. Requires `ban`. Only your backend
+	// can set this.
+	Final         bool `protobuf:"varint,45,opt,name=final,proto3" json:"final,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8590,6 +8614,13 @@ func (x *RoomRemove) GetTerm() uint64 {
 		return x.Term
 	}
 	return 0
+}
+
+func (x *RoomRemove) GetFinal() bool {
+	if x != nil {
+		return x.Final
+	}
+	return false
 }
 
 // LobbyReady marks the user as ready or not ready to play.
@@ -9087,7 +9118,10 @@ type RoomMute struct {
 	Until uint64 `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"`
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
 	// copy of it arrives late.
-	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// If true, the mute is final: no client can lift or change it, not even the owner. Requires `until`. Only your
+	// backend can set this.
+	Final         bool `protobuf:"varint,45,opt,name=final,proto3" json:"final,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9148,6 +9182,13 @@ func (x *RoomMute) GetClientId() string {
 		return x.ClientId
 	}
 	return ""
+}
+
+func (x *RoomMute) GetFinal() bool {
+	if x != nil {
+		return x.Final
+	}
+	return false
 }
 
 // RoomEnd permanently deletes a room with its members and history. Only the owner or your backend can do this. For the
@@ -9356,7 +9397,11 @@ type RoomMember struct {
 	// When the user's ban ends, in Unix milliseconds. 9007199254740991 means that the ban is permanent.
 	BannedUntil uint64 `protobuf:"varint,4,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
 	// When the user may write again, in Unix milliseconds, if they are muted.
-	MutedUntil    uint64 `protobuf:"varint,5,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	MutedUntil uint64 `protobuf:"varint,5,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	// True if the user is banned and only your backend can lift the ban.
+	BanFinal bool `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`
+	// True if the user is muted and only your backend can lift the mute.
+	MuteFinal     bool `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9424,6 +9469,20 @@ func (x *RoomMember) GetMutedUntil() uint64 {
 		return x.MutedUntil
 	}
 	return 0
+}
+
+func (x *RoomMember) GetBanFinal() bool {
+	if x != nil {
+		return x.BanFinal
+	}
+	return false
+}
+
+func (x *RoomMember) GetMuteFinal() bool {
+	if x != nil {
+		return x.MuteFinal
+	}
+	return false
 }
 
 // Send sends a message to a persistent room. A successful reply means that the message is durably stored.
@@ -12005,7 +12064,8 @@ type RoomMessage struct {
 	Text string `protobuf:"bytes,22,opt,name=text,proto3" json:"text,omitempty"`
 	// True while a streamed message can still receive text.
 	Open bool `protobuf:"varint,23,opt,name=open,proto3" json:"open,omitempty"`
-	// Set on a lobby event: the lobby's new state.
+	// Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`, `launch`,
+	// `address`, `data` and `went`.
 	Lobby *Lobby `protobuf:"bytes,24,opt,name=lobby,proto3" json:"lobby,omitempty"`
 	// In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats
 	// must then fetch a new snapshot.
@@ -15109,7 +15169,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04data\x18\x16 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x16\n" +
 	"\x06switch\x18< \x01(\bR\x06switch\"#\n" +
 	"\aRoomGet\x12\x18\n" +
-	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xd2\x03\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xf5\x03\n" +
 	"\tRoomState\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -15127,19 +15187,21 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"mutedUntil\x12&\n" +
 	"\x05lobby\x18\r \x01(\v2\x10.muster.v1.LobbyR\x05lobby\x12\x18\n" +
 	"\x04self\x18\x14 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\x12\x14\n" +
-	"\x05place\x18\x15 \x01(\rR\x05place\"\x86\x01\n" +
+	"\x05place\x18\x15 \x01(\rR\x05place\x12!\n" +
+	"\fclosed_final\x18- \x01(\bR\vclosedFinal\"\x86\x01\n" +
 	"\fRoomDocument\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
 	"\x05owner\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x05owner\x12\x1c\n" +
-	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\xd5\x01\n" +
+	"\x06server\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06server\"\xeb\x01\n" +
 	"\aRoomSet\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x123\n" +
 	"\bsettings\x18\x02 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
 	"\bdocument\x18\x03 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x15\n" +
 	"\x06if_ver\x18\x04 \x01(\x04R\x05ifVer\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
-	"\x04term\x18\x1e \x01(\x04R\x04term\"\xf2\x03\n" +
+	"\x04term\x18\x1e \x01(\x04R\x04term\x12\x14\n" +
+	"\x05final\x18- \x01(\bR\x05final\"\xf2\x03\n" +
 	"\fRoomSettings\x123\n" +
 	"\x04send\x18\x01 \x01(\tB\x1f\xb2\xb5\x18\x1bmembers moderators everyoneR\x04send\x12\x1b\n" +
 	"\x06closed\x18\x02 \x01(\bH\x00R\x06closed\x88\x01\x01\x12\x1c\n" +
@@ -15408,7 +15470,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
 	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12.\n" +
 	"\x04role\x18\x03 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x9b\x01\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\xb1\x01\n" +
 	"\n" +
 	"RoomRemove\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
@@ -15416,7 +15478,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x03ban\x18\x03 \x01(\bR\x03ban\x12\x14\n" +
 	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
-	"\x04term\x18\x1e \x01(\x04R\x04term\"Y\n" +
+	"\x04term\x18\x1e \x01(\x04R\x04term\x12\x14\n" +
+	"\x05final\x18- \x01(\bR\x05final\"Y\n" +
 	"\n" +
 	"LobbyReady\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
@@ -15458,12 +15521,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x05 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x18\n" +
 	"\x04seat\x18\x06 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04seat\x12\x12\n" +
 	"\x04type\x18\a \x01(\tR\x04type\x12\x18\n" +
-	"\aaddress\x18\b \x01(\tR\aaddress\"s\n" +
+	"\aaddress\x18\b \x01(\tR\aaddress\"\x89\x01\n" +
 	"\bRoomMute\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
 	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x14\n" +
 	"\x05until\x18\x03 \x01(\x04R\x05until\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"@\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\x12\x14\n" +
+	"\x05final\x18- \x01(\bR\x05final\"@\n" +
 	"\aRoomEnd\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\x83\x01\n" +
@@ -15475,7 +15539,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06asking\x18\x05 \x01(\bR\x06asking\"]\n" +
 	"\x10RoomMembersReply\x125\n" +
 	"\amembers\x18\x01 \x03(\v2\x15.muster.v1.RoomMemberB\x04\xa8\xb5\x18\x01R\amembers\x12\x12\n" +
-	"\x04next\x18\x02 \x01(\tR\x04next\"\xb0\x01\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\xec\x01\n" +
 	"\n" +
 	"RoomMember\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12.\n" +
@@ -15483,7 +15547,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05since\x18\x03 \x01(\x04R\x05since\x12!\n" +
 	"\fbanned_until\x18\x04 \x01(\x04R\vbannedUntil\x12\x1f\n" +
 	"\vmuted_until\x18\x05 \x01(\x04R\n" +
-	"mutedUntil\"\x80\x02\n" +
+	"mutedUntil\x12\x1b\n" +
+	"\tban_final\x18- \x01(\bR\bbanFinal\x12\x1d\n" +
+	"\n" +
+	"mute_final\x18. \x01(\bR\tmuteFinal\"\x80\x02\n" +
 	"\x04Send\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12!\n" +
 	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x1c\n" +

@@ -52,6 +52,9 @@ type Head struct {
 	JoinRequests  uint32                 `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
 	Numbers       uint32                 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
 	HasReceipts   bool                   `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
+	ClosedFinal   bool                   `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`       // only the backend can reopen the room; ignored while it is open
+	HadFinal      bool                   `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                // the room has had a final ban, mute or closure
+	ReservedUntil int64                  `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"` // an ended room keeps its ID at least until this time
 	Timer         int64                  `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                      // the timer that the shard has stored: the earliest of all times in this row
 	MaintenanceAt int64                  `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"` // when to trim the log, or to update the next batch of conversation lists
 	ListCursor    string                 `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`           // the lists of members from this ID on do not know yet that the room closed or opened
@@ -267,6 +270,27 @@ func (x *Head) GetHasReceipts() bool {
 	return false
 }
 
+func (x *Head) GetClosedFinal() bool {
+	if x != nil {
+		return x.ClosedFinal
+	}
+	return false
+}
+
+func (x *Head) GetHadFinal() bool {
+	if x != nil {
+		return x.HadFinal
+	}
+	return false
+}
+
+func (x *Head) GetReservedUntil() int64 {
+	if x != nil {
+		return x.ReservedUntil
+	}
+	return 0
+}
+
 func (x *Head) GetTimer() int64 {
 	if x != nil {
 		return x.Timer
@@ -317,6 +341,8 @@ type Member struct {
 	Number        uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"` // replaces the user ID in rows that an erasure does not visit; 0 until it is needed
 	BannedUntil   int64                  `protobuf:"varint,7,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
 	MutedUntil    int64                  `protobuf:"varint,16,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	BanFinal      bool                   `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`          // only the backend can change banned_until before that time
+	MuteFinal     bool                   `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"`       // only the backend can change muted_until before that time
 	Asking        bool                   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                              // the user has asked to join
 	Attributes    string                 `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                       // in a lobby: the attributes in the user's token, for a party's ticket
 	LastEntry     uint64                 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`        // the user's last entry, which starts the chain of Entry.previous
@@ -401,6 +427,20 @@ func (x *Member) GetMutedUntil() int64 {
 		return x.MutedUntil
 	}
 	return 0
+}
+
+func (x *Member) GetBanFinal() bool {
+	if x != nil {
+		return x.BanFinal
+	}
+	return false
+}
+
+func (x *Member) GetMuteFinal() bool {
+	if x != nil {
+		return x.MuteFinal
+	}
+	return false
 }
 
 func (x *Member) GetAsking() bool {
@@ -1125,7 +1165,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\x97\a\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xfe\a\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -1156,7 +1196,10 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\tlast_join\x18\x11 \x01(\x04R\blastJoin\x12#\n" +
 	"\rjoin_requests\x18\x12 \x01(\rR\fjoinRequests\x12\x18\n" +
 	"\anumbers\x18\x15 \x01(\rR\anumbers\x12!\n" +
-	"\fhas_receipts\x18\x19 \x01(\bR\vhasReceipts\x12\x14\n" +
+	"\fhas_receipts\x18\x19 \x01(\bR\vhasReceipts\x12!\n" +
+	"\fclosed_final\x18- \x01(\bR\vclosedFinal\x12\x1b\n" +
+	"\thad_final\x18. \x01(\bR\bhadFinal\x12%\n" +
+	"\x0ereserved_until\x18/ \x01(\x03R\rreservedUntil\x12\x14\n" +
 	"\x05timer\x18\x14 \x01(\x03R\x05timer\x12%\n" +
 	"\x0emaintenance_at\x18\x0f \x01(\x03R\rmaintenanceAt\x12\x1f\n" +
 	"\vlist_cursor\x18\x13 \x01(\tR\n" +
@@ -1164,14 +1207,17 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\"\xd3\x04\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\"\x8f\x05\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
 	"\x06number\x18\x15 \x01(\rR\x06number\x12!\n" +
 	"\fbanned_until\x18\a \x01(\x03R\vbannedUntil\x12\x1f\n" +
 	"\vmuted_until\x18\x10 \x01(\x03R\n" +
-	"mutedUntil\x12\x16\n" +
+	"mutedUntil\x12\x1b\n" +
+	"\tban_final\x18- \x01(\bR\bbanFinal\x12\x1d\n" +
+	"\n" +
+	"mute_final\x18. \x01(\bR\tmuteFinal\x12\x16\n" +
 	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x1e\n" +
 	"\n" +
 	"attributes\x18< \x01(\tR\n" +

@@ -679,7 +679,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>Refresh replaces the token of a live session, so that the session can outlast the old token.</summary>
+	/// <summary>Refresh replaces the token of a live session, so that the session can outlast the old token. Before the reply, the session loses the watches, rooms, subscriptions and status claims that the new token's `caps` do not allow.</summary>
 	public sealed class Refresh : Request<RefreshReply> {
 		/// <summary>A new JWT for the same user.</summary>
 		public string Token = "";
@@ -1369,6 +1369,8 @@ namespace Muster {
 		public JsonValue Self = JsonValue.Null;
 		/// <summary>For a lobby, the user's position on the waitlist. 1 means that the user is next.</summary>
 		public uint Place;
+		/// <summary>True if the room is closed and only your backend can reopen it.</summary>
+		public bool ClosedFinal;
 
 		public static RoomState FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomState {
 			Room = Codec.String(json["room"]),
@@ -1386,6 +1388,7 @@ namespace Muster {
 			Lobby = Muster.LobbyStatus.FromJson(json["lobby"]),
 			Self = json["self"],
 			Place = Codec.Uint32(json["place"]),
+			ClosedFinal = Codec.Bool(json["closed_final"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1404,6 +1407,7 @@ namespace Muster {
 			Codec.Put(json, "lobby", Lobby);
 			Codec.Put(json, "self", Self);
 			Codec.Put(json, "place", Place);
+			Codec.Put(json, "closed_final", ClosedFinal);
 			return json;
 		}
 	}
@@ -1449,6 +1453,8 @@ namespace Muster {
 		public string ClientId = "";
 		/// <summary>For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.</summary>
 		public ulong Term;
+		/// <summary>If true, the closure is final: no client can reopen, change or end the room, not even the owner. Requires `settings.closed` to be true. Only your backend can set this.</summary>
+		public bool Final;
 
 		internal override string Method => "room.set";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -1460,6 +1466,7 @@ namespace Muster {
 			IfVer = Codec.Uint64(json["if_ver"]),
 			ClientId = Codec.String(json["client_id"]),
 			Term = Codec.Uint64(json["term"]),
+			Final = Codec.Bool(json["final"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1469,6 +1476,7 @@ namespace Muster {
 			Codec.Put(json, "if_ver", IfVer);
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "term", Term);
+			Codec.Put(json, "final", Final);
 			return json;
 		}
 	}
@@ -2589,7 +2597,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest.</summary>
+	/// <summary>RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. Only your backend can add members to a closed room, or add a user whose ban is final.</summary>
 	public sealed class RoomAdd : Request<RoomState> {
 		/// <summary>The room ID.</summary>
 		public string Room = "";
@@ -2633,6 +2641,8 @@ namespace Muster {
 		public string ClientId = "";
 		/// <summary>For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.</summary>
 		public ulong Term;
+		/// <summary>If true, the ban is final: no client can lift or change it, not even the owner. Requires `ban`. Only your backend can set this.</summary>
+		public bool Final;
 
 		internal override string Method => "room.remove";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -2644,6 +2654,7 @@ namespace Muster {
 			Until = Codec.Uint64(json["until"]),
 			ClientId = Codec.String(json["client_id"]),
 			Term = Codec.Uint64(json["term"]),
+			Final = Codec.Bool(json["final"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2653,6 +2664,7 @@ namespace Muster {
 			Codec.Put(json, "until", Until);
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "term", Term);
+			Codec.Put(json, "final", Final);
 			return json;
 		}
 	}
@@ -2860,6 +2872,8 @@ namespace Muster {
 		public ulong Until;
 		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
 		public string ClientId = "";
+		/// <summary>If true, the mute is final: no client can lift or change it, not even the owner. Requires `until`. Only your backend can set this.</summary>
+		public bool Final;
 
 		internal override string Method => "room.mute";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -2869,6 +2883,7 @@ namespace Muster {
 			Users = Codec.List(json["users"], v => Codec.String(v)),
 			Until = Codec.Uint64(json["until"]),
 			ClientId = Codec.String(json["client_id"]),
+			Final = Codec.Bool(json["final"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2876,6 +2891,7 @@ namespace Muster {
 			Codec.Put(json, "users", Users);
 			Codec.Put(json, "until", Until);
 			Codec.Put(json, "client_id", ClientId);
+			Codec.Put(json, "final", Final);
 			return json;
 		}
 	}
@@ -2967,6 +2983,10 @@ namespace Muster {
 		public ulong BannedUntil;
 		/// <summary>When the user may write again, in Unix milliseconds, if they are muted.</summary>
 		public ulong MutedUntil;
+		/// <summary>True if the user is banned and only your backend can lift the ban.</summary>
+		public bool BanFinal;
+		/// <summary>True if the user is muted and only your backend can lift the mute.</summary>
+		public bool MuteFinal;
 
 		public static RoomMember FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomMember {
 			User = Codec.String(json["user"]),
@@ -2974,6 +2994,8 @@ namespace Muster {
 			Since = Codec.Uint64(json["since"]),
 			BannedUntil = Codec.Uint64(json["banned_until"]),
 			MutedUntil = Codec.Uint64(json["muted_until"]),
+			BanFinal = Codec.Bool(json["ban_final"]),
+			MuteFinal = Codec.Bool(json["mute_final"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2982,6 +3004,8 @@ namespace Muster {
 			Codec.Put(json, "since", Since);
 			Codec.Put(json, "banned_until", BannedUntil);
 			Codec.Put(json, "muted_until", MutedUntil);
+			Codec.Put(json, "ban_final", BanFinal);
+			Codec.Put(json, "mute_final", MuteFinal);
 			return json;
 		}
 	}
@@ -4009,7 +4033,7 @@ namespace Muster {
 		public string Text = "";
 		/// <summary>True while a streamed message can still receive text.</summary>
 		public bool Open;
-		/// <summary>Set on a lobby event: the lobby's new state.</summary>
+		/// <summary>Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`, `launch`, `address`, `data` and `went`.</summary>
 		public LobbyStatus Lobby;
 		/// <summary>In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats must then fetch a new snapshot.</summary>
 		public bool Erased;

@@ -944,6 +944,8 @@ type AddMembersReply struct {
 	Asking bool `json:"asking,omitzero"`
 	// The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset.
 	Began int64 `json:"began,omitzero"`
+	// True if the room is closed and only your backend can reopen it.
+	ClosedFinal bool `json:"closed_final,omitzero"`
 	// The number of messages sent up to `head`. It never decreases.
 	Count int64 `json:"count,omitzero"`
 	// The parts of the room's document that the user may see.
@@ -2015,6 +2017,9 @@ type MuteMembersRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
 	// if a copy of it arrives late.
 	ClientID string `json:"client_id,omitzero"`
+	// If true, the mute is final: no client can lift or change it, not even the owner. Requires `until`. Only your
+	// backend can set this.
+	Final bool `json:"final,omitzero"`
 	// When the members may write again, in Unix milliseconds. If absent, they are unmuted now.
 	Until int64 `json:"until,omitzero"`
 	// The members to mute. At most 1,000.
@@ -2364,6 +2369,8 @@ type RemoveMembersReply struct {
 	Asking bool `json:"asking,omitzero"`
 	// The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset.
 	Began int64 `json:"began,omitzero"`
+	// True if the room is closed and only your backend can reopen it.
+	ClosedFinal bool `json:"closed_final,omitzero"`
 	// The number of messages sent up to `head`. It never decreases.
 	Count int64 `json:"count,omitzero"`
 	// The parts of the room's document that the user may see.
@@ -2405,6 +2412,9 @@ type RemoveMembersRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
 	// if a copy of it arrives late.
 	ClientID string `json:"client_id,omitzero"`
+	// If true, the ban is final: no client can lift or change it, not even the owner. Requires `ban`. Only your
+	// backend can set this.
+	Final bool `json:"final,omitzero"`
 	// For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`.
 	Term int64 `json:"term,omitzero"`
 	// When the ban ends, in Unix milliseconds. If absent, the ban is permanent.
@@ -2515,8 +2525,12 @@ type RoomDocument struct {
 
 // RoomMember describes a user's membership of a room.
 type RoomMember struct {
+	// True if the user is banned and only your backend can lift the ban.
+	BanFinal bool `json:"ban_final,omitzero"`
 	// When the user's ban ends, in Unix milliseconds. 9007199254740991 means that the ban is permanent.
 	BannedUntil int64 `json:"banned_until,omitzero"`
+	// True if the user is muted and only your backend can lift the mute.
+	MuteFinal bool `json:"mute_final,omitzero"`
 	// When the user may write again, in Unix milliseconds, if they are muted.
 	MutedUntil int64 `json:"muted_until,omitzero"`
 	// The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. One of member,
@@ -2567,7 +2581,8 @@ type RoomMessage struct {
 	Erased bool `json:"erased,omitzero"`
 	// The user who wrote the entry. Absent if your backend wrote it.
 	From string `json:"from,omitzero"`
-	// Set on a lobby event: the lobby's new state.
+	// Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`,
+	// `launch`, `address`, `data` and `went`.
 	Lobby *Lobby `json:"lobby,omitzero"`
 	// Set on a membership event: the changes to the room's members.
 	Members []MemberChange `json:"members,omitzero"`
@@ -2642,6 +2657,8 @@ type RoomState struct {
 	Asking bool `json:"asking,omitzero"`
 	// The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset.
 	Began int64 `json:"began,omitzero"`
+	// True if the room is closed and only your backend can reopen it.
+	ClosedFinal bool `json:"closed_final,omitzero"`
 	// The number of messages sent up to `head`. It never decreases.
 	Count int64 `json:"count,omitzero"`
 	// The parts of the room's document that the user may see.
@@ -2949,6 +2966,9 @@ type SetRoomRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// A JSON merge patch (RFC 7386) for each part of the document to change. A `null` value deletes its key.
 	Document *RoomDocument `json:"document,omitzero"`
+	// If true, the closure is final: no client can reopen, change or end the room, not even the owner. Requires
+	// `settings.closed` to be true. Only your backend can set this.
+	Final bool `json:"final,omitzero"`
 	// Apply the change only if the room's `ver` still has this value. Otherwise the request fails with `CONFLICT`,
 	// and the error's `data` has the current room state.
 	IfVer int64 `json:"if_ver,omitzero"`

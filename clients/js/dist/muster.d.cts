@@ -587,7 +587,7 @@ interface Commands {
     }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
-    /** Adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. */
+    /** Adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. Only your backend can add members to a closed room, or add a user whose ban is final. */
     roomAdd(params: Omit<wire.RoomAdd, "client_id"> & {
         client_id?: string;
     }, options?: {
@@ -1265,7 +1265,7 @@ export interface ConnectReply {
     /** True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`. */
     made_rooms?: boolean;
 }
-/** Refresh replaces the token of a live session, so that the session can outlast the old token. */
+/** Refresh replaces the token of a live session, so that the session can outlast the old token. Before the reply, the session loses the watches, rooms, subscriptions and status claims that the new token's `caps` do not allow. */
 export interface Refresh {
     /** A new JWT for the same user. */
     token: string;
@@ -1536,6 +1536,8 @@ export interface RoomState {
     self?: unknown;
     /** For a lobby, the user's position on the waitlist. 1 means that the user is next. */
     place?: number;
+    /** True if the room is closed and only your backend can reopen it. */
+    closed_final?: boolean;
 }
 /** RoomDocument is custom data stored with a room. Each part is a JSON object with its own readers. */
 export interface RoomDocument {
@@ -1562,6 +1564,8 @@ export interface RoomSet {
     client_id?: string;
     /** For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`. */
     term?: number;
+    /** If true, the closure is final: no client can reopen, change or end the room, not even the owner. Requires `settings.closed` to be true. Only your backend can set this. */
+    final?: boolean;
 }
 /** RoomSettings holds the permissions and limits of a persistent room. An omitted setting keeps its current or default value. */
 export interface RoomSettings {
@@ -2022,7 +2026,7 @@ export interface RoomQuit {
     /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
     client_id?: string;
 }
-/** RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. */
+/** RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. Only your backend can add members to a closed room, or add a user whose ban is final. */
 export interface RoomAdd {
     /** The room ID. */
     room: string;
@@ -2047,6 +2051,8 @@ export interface RoomRemove {
     client_id?: string;
     /** For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`. */
     term?: number;
+    /** If true, the ban is final: no client can lift or change it, not even the owner. Requires `ban`. Only your backend can set this. */
+    final?: boolean;
 }
 /** LobbyReady marks the user as ready or not ready to play. */
 export interface LobbyReady {
@@ -2132,6 +2138,8 @@ export interface RoomMute {
     until?: number;
     /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
     client_id?: string;
+    /** If true, the mute is final: no client can lift or change it, not even the owner. Requires `until`. Only your backend can set this. */
+    final?: boolean;
 }
 /** RoomEnd permanently deletes a room with its members and history. Only the owner or your backend can do this. For the next 25 hours, requests for the room ID fail with `EXPIRED`, so that a delayed request cannot reach a new room with the same ID. */
 export interface RoomEnd {
@@ -2172,6 +2180,10 @@ export interface RoomMember {
     banned_until?: number;
     /** When the user may write again, in Unix milliseconds, if they are muted. */
     muted_until?: number;
+    /** True if the user is banned and only your backend can lift the ban. */
+    ban_final?: boolean;
+    /** True if the user is muted and only your backend can lift the mute. */
+    mute_final?: boolean;
 }
 /** Send sends a message to a persistent room. A successful reply means that the message is durably stored. */
 export interface Send {
@@ -2602,7 +2614,7 @@ export interface RoomMessage {
     text?: string;
     /** True while a streamed message can still receive text. */
     open?: boolean;
-    /** Set on a lobby event: the lobby's new state. */
+    /** Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`, `launch`, `address`, `data` and `went`. */
     lobby?: Lobby;
     /** In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats must then fetch a new snapshot. */
     erased?: boolean;

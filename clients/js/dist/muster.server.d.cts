@@ -373,6 +373,8 @@ export interface AddMembersReply {
     asking?: boolean;
     /** The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset. */
     began?: number;
+    /** True if the room is closed and only your backend can reopen it. */
+    closed_final?: boolean;
     /** The number of messages sent up to `head`. It never decreases. */
     count?: number;
     /** The parts of the room's document that the user may see. */
@@ -1545,6 +1547,11 @@ export interface MuteMembersRequest {
      * if a copy of it arrives late.
      */
     client_id?: string;
+    /**
+     * If true, the mute is final: no client can lift or change it, not even the owner. Requires `until`. Only your
+     * backend can set this.
+     */
+    final?: boolean;
     /** When the members may write again, in Unix milliseconds. If absent, they are unmuted now. */
     until?: number;
     /** The members to mute. At most 1,000. */
@@ -1880,6 +1887,8 @@ export interface RemoveMembersReply {
     asking?: boolean;
     /** The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset. */
     began?: number;
+    /** True if the room is closed and only your backend can reopen it. */
+    closed_final?: boolean;
     /** The number of messages sent up to `head`. It never decreases. */
     count?: number;
     /** The parts of the room's document that the user may see. */
@@ -1927,6 +1936,11 @@ export interface RemoveMembersRequest {
      * if a copy of it arrives late.
      */
     client_id?: string;
+    /**
+     * If true, the ban is final: no client can lift or change it, not even the owner. Requires `ban`. Only your
+     * backend can set this.
+     */
+    final?: boolean;
     /** For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`. */
     term?: number;
     /** When the ban ends, in Unix milliseconds. If absent, the ban is permanent. */
@@ -2033,8 +2047,12 @@ export interface RoomDocument {
 }
 /** RoomMember describes a user's membership of a room. */
 export interface RoomMember {
+    /** True if the user is banned and only your backend can lift the ban. */
+    ban_final?: boolean;
     /** When the user's ban ends, in Unix milliseconds. 9007199254740991 means that the ban is permanent. */
     banned_until?: number;
+    /** True if the user is muted and only your backend can lift the mute. */
+    mute_final?: boolean;
     /** When the user may write again, in Unix milliseconds, if they are muted. */
     muted_until?: number;
     /** The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. */
@@ -2092,7 +2110,10 @@ export interface RoomMessage {
     erased?: boolean;
     /** The user who wrote the entry. Absent if your backend wrote it. */
     from?: string;
-    /** Set on a lobby event: the lobby's new state. */
+    /**
+     * Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`,
+     * `launch`, `address`, `data` and `went`.
+     */
     lobby?: Lobby;
     /** Set on a membership event: the changes to the room's members. */
     members?: MemberChange[];
@@ -2187,6 +2208,8 @@ export interface RoomState {
     asking?: boolean;
     /** The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset. */
     began?: number;
+    /** True if the room is closed and only your backend can reopen it. */
+    closed_final?: boolean;
     /** The number of messages sent up to `head`. It never decreases. */
     count?: number;
     /** The parts of the room's document that the user may see. */
@@ -2524,6 +2547,11 @@ export interface SetRoomRequest {
     client_id?: string;
     /** A JSON merge patch (RFC 7386) for each part of the document to change. A `null` value deletes its key. */
     document?: RoomDocument;
+    /**
+     * If true, the closure is final: no client can reopen, change or end the room, not even the owner. Requires
+     * `settings.closed` to be true. Only your backend can set this.
+     */
+    final?: boolean;
     /**
      * Apply the change only if the room's `ver` still has this value. Otherwise the request fails with `CONFLICT`,
      * and the error's `data` has the current room state.

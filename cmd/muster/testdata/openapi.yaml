@@ -2418,9 +2418,15 @@ components:
       additionalProperties: true
       description: RoomMember describes a user's membership of a room.
       properties:
+        ban_final:
+          description: True if the user is banned and only your backend can lift the ban.
+          type: boolean
         banned_until:
           description: When the user's ban ends, in Unix milliseconds. 9007199254740991 means that the ban is permanent.
           type: integer
+        mute_final:
+          description: True if the user is muted and only your backend can lift the mute.
+          type: boolean
         muted_until:
           description: When the user may write again, in Unix milliseconds, if they are muted.
           type: integer
@@ -2496,7 +2502,7 @@ components:
           type: string
         lobby:
           $ref: "#/components/schemas/muster.v1.Lobby"
-          description: "Set on a lobby event: the lobby's new state."
+          description: "Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`, `launch`, `address`, `data` and `went`."
         members:
           description: "Set on a membership event: the changes to the room's members."
           items:
@@ -2615,6 +2621,9 @@ components:
         began:
           description: The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset.
           type: integer
+        closed_final:
+          description: True if the room is closed and only your backend can reopen it.
+          type: boolean
         count:
           description: The number of messages sent up to `head`. It never decreases.
           type: integer
@@ -5751,6 +5760,9 @@ paths:
                       description: Visible only to your backend. At most 16 KiB.
                   title: RoomDocument
                   type: object
+                final:
+                  description: "If true, the closure is final: no client can reopen, change or end the room, not even the owner. Requires `settings.closed` to be true. Only your backend can set this."
+                  type: boolean
                 if_ver:
                   description: Apply the change only if the room's `ver` still has this value. Otherwise the request fails with `CONFLICT`, and the error's `data` has the current room state.
                   type: integer
@@ -6672,7 +6684,7 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest.
+              description: RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. Only your backend can add members to a closed room, or add a user whose ban is final.
               properties:
                 client_id:
                   description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
@@ -6710,6 +6722,9 @@ paths:
                   began:
                     description: The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset.
                     type: integer
+                  closed_final:
+                    description: True if the room is closed and only your backend can reopen it.
+                    type: boolean
                   count:
                     description: The number of messages sent up to `head`. It never decreases.
                     type: integer
@@ -6819,6 +6834,9 @@ paths:
                 client_id:
                   description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
                   type: string
+                final:
+                  description: "If true, the mute is final: no client can lift or change it, not even the owner. Requires `until`. Only your backend can set this."
+                  type: boolean
                 until:
                   description: When the members may write again, in Unix milliseconds. If absent, they are unmuted now.
                   type: integer
@@ -6903,6 +6921,9 @@ paths:
                 client_id:
                   description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
                   type: string
+                final:
+                  description: "If true, the ban is final: no client can lift or change it, not even the owner. Requires `ban`. Only your backend can set this."
+                  type: boolean
                 term:
                   description: "For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`."
                   type: integer
@@ -6935,6 +6956,9 @@ paths:
                   began:
                     description: The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset.
                     type: integer
+                  closed_final:
+                    description: True if the room is closed and only your backend can reopen it.
+                    type: boolean
                   count:
                     description: The number of messages sent up to `head`. It never decreases.
                     type: integer
