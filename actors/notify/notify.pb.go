@@ -390,6 +390,7 @@ type Head struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Alarm         int64                  `protobuf:"varint,1,opt,name=alarm,proto3" json:"alarm,omitempty"`         // the timer that the shard has stored
 	Decisions     uint64                 `protobuf:"varint,2,opt,name=decisions,proto3" json:"decisions,omitempty"` // the number of decisions so far
+	Badge         uint64                 `protobuf:"varint,70,opt,name=badge,proto3" json:"badge,omitempty"`        // the unread total in the last event
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -434,6 +435,13 @@ func (x *Head) GetAlarm() int64 {
 func (x *Head) GetDecisions() uint64 {
 	if x != nil {
 		return x.Decisions
+	}
+	return 0
+}
+
+func (x *Head) GetBadge() uint64 {
+	if x != nil {
+		return x.Badge
 	}
 	return 0
 }
@@ -608,10 +616,11 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\x05shown\x18\x03 \x01(\x04R\x05shown\x12\x1b\n" +
 	"\tpushed_at\x18\x04 \x01(\x03R\bpushedAt\x12\x14\n" +
 	"\x05since\x18\x05 \x01(\x03R\x05since\x12\x10\n" +
-	"\x03why\x18\x06 \x01(\tR\x03why\":\n" +
+	"\x03why\x18\x06 \x01(\tR\x03why\"P\n" +
 	"\x04Head\x12\x14\n" +
 	"\x05alarm\x18\x01 \x01(\x03R\x05alarm\x12\x1c\n" +
-	"\tdecisions\x18\x02 \x01(\x04R\tdecisions\"\x88\x01\n" +
+	"\tdecisions\x18\x02 \x01(\x04R\tdecisions\x12\x14\n" +
+	"\x05badge\x18F \x01(\x04R\x05badge\"\x88\x01\n" +
 	"\bDecision\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05about\x18\x02 \x01(\tR\x05about\x12\x16\n" +

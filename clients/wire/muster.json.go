@@ -4884,6 +4884,7 @@ func (x *History) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"limit":`, x.Limit)
 	b = putString(b, start, `"user":`, x.User)
 	b = putNumber(b, start, `"reply_to":`, x.ReplyTo)
+	b = putBool(b, start, `"messages_only":`, x.MessagesOnly)
 	return append(b, '}')
 }
 
@@ -4903,6 +4904,8 @@ func (x *History) decodeJSON(d *jx.Decoder) error {
 			f.str(4, "user", &x.User)
 		case "reply_to":
 			number(&f, 5, "reply_to", &x.ReplyTo)
+		case "messages_only":
+			f.boolean(6, "messages_only", &x.MessagesOnly)
 		default:
 			f.skip()
 		}

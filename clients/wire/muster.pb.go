@@ -11132,7 +11132,11 @@ type History struct {
 	User string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
 	// Return only the replies to the message at this offset, starting with the latest page. For the next page, set
 	// `before` to the `from` of the previous page.
-	ReplyTo       uint64 `protobuf:"varint,6,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
+	ReplyTo uint64 `protobuf:"varint,6,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
+	// If true, return only messages, including deleted ones, and skip all other entries. The page then has the latest
+	// `limit` messages that the user can see, and their offsets are not consecutive. It cannot be used with `after`.
+	// Servers that predate this field ignore it.
+	MessagesOnly  bool `protobuf:"varint,70,opt,name=messages_only,json=messagesOnly,proto3" json:"messages_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11207,6 +11211,13 @@ func (x *History) GetReplyTo() uint64 {
 		return x.ReplyTo
 	}
 	return 0
+}
+
+func (x *History) GetMessagesOnly() bool {
+	if x != nil {
+		return x.MessagesOnly
+	}
+	return false
 }
 
 // Histories returns the log entries after a given offset for several rooms at once.
@@ -15662,14 +15673,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x10\n" +
 	"\x03key\x18\x03 \x01(\tR\x03key\x12\x0e\n" +
 	"\x02to\x18\x04 \x01(\tR\x02to\x12\x1c\n" +
-	"\x04body\x18\x05 \x01(\tB\b\x88\xb5\x18\x01\xa8\xb5\x18\x01R\x04body\"\xa5\x01\n" +
+	"\x04body\x18\x05 \x01(\tB\b\x88\xb5\x18\x01\xa8\xb5\x18\x01R\x04body\"\xca\x01\n" +
 	"\aHistory\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x19\n" +
 	"\x05after\x18\x02 \x01(\x04H\x00R\x05after\x88\x01\x01\x12\x16\n" +
 	"\x06before\x18\x03 \x01(\x04R\x06before\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x19\n" +
-	"\breply_to\x18\x06 \x01(\x04R\areplyToB\b\n" +
+	"\breply_to\x18\x06 \x01(\x04R\areplyTo\x12#\n" +
+	"\rmessages_only\x18F \x01(\bR\fmessagesOnlyB\b\n" +
 	"\x06_after\"T\n" +
 	"\tHistories\x121\n" +
 	"\x05rooms\x18\x01 \x03(\v2\x15.muster.v1.RoomOffsetB\x04\xa8\xb5\x18\x01R\x05rooms\x12\x14\n" +

@@ -24,6 +24,8 @@ type historyRequest struct {
 	Limit   uint32 `query:"limit" maximum:"100" default:"50" doc:"The maximum number of entries to return."`
 	ReplyTo uint64 `query:"reply_to" doc:"Return only the replies to the message at this offset."`
 	Oldest  bool   `query:"oldest" doc:"If true, start at the oldest retained entry."`
+
+	MessagesOnly bool `query:"messages_only" doc:"If true, return only messages, and skip all other entries."`
 }
 
 // Resolve implements huma.Resolver. As on a socket, after=0 means the oldest entry, unless before or reply_to is set.
@@ -36,6 +38,7 @@ func (a *API) history(
 	ctx context.Context, in *historyRequest,
 ) (out reply[wire.HistoryReply, *wire.HistoryReply], err error) {
 	m := &wire.History{Room: in.Room, Before: in.Before, Limit: in.Limit, ReplyTo: in.ReplyTo}
+	m.MessagesOnly = in.MessagesOnly
 	if in.After > 0 || in.Oldest {
 		m.After = &in.After
 	}

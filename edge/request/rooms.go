@@ -183,6 +183,9 @@ func checkHistory(_ Caller, m *wire.History) *Fault {
 	if m.After != nil && m.Before|m.ReplyTo != 0 {
 		return Bad("history: after cannot be used with before or reply_to")
 	}
+	if m.After != nil && m.MessagesOnly {
+		return Bad("history: after cannot be used with messages_only")
+	}
 	return nil
 }
 

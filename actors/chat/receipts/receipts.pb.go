@@ -70,17 +70,19 @@ func (x *Receipts) GetMembers() []*Receipt {
 
 // Receipt is how far a member has received and read, as other members may see it.
 type Receipt struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	User           string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Number         uint32                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // Member.number
-	Since          uint64                 `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"`   // Member.since
-	Delivered      uint64                 `protobuf:"varint,3,opt,name=delivered,proto3" json:"delivered,omitempty"`
-	Read           uint64                 `protobuf:"varint,4,opt,name=read,proto3" json:"read,omitempty"`
-	HiddenFrom     []uint32               `protobuf:"varint,5,rep,packed,name=hidden_from,json=hiddenFrom,proto3" json:"hidden_from,omitempty"`      // the numbers of the members who may not see this receipt
-	TicksDelivered uint64                 `protobuf:"varint,6,opt,name=ticks_delivered,json=ticksDelivered,proto3" json:"ticks_delivered,omitempty"` // the ticks that this member received last
-	TicksRead      uint64                 `protobuf:"varint,7,opt,name=ticks_read,json=ticksRead,proto3" json:"ticks_read,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	User               string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Number             uint32                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // Member.number
+	Since              uint64                 `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"`   // Member.since
+	Delivered          uint64                 `protobuf:"varint,3,opt,name=delivered,proto3" json:"delivered,omitempty"`
+	Read               uint64                 `protobuf:"varint,4,opt,name=read,proto3" json:"read,omitempty"`
+	ConfirmedDelivered uint64                 `protobuf:"varint,9,opt,name=confirmed_delivered,json=confirmedDelivered,proto3" json:"confirmed_delivered,omitempty"` // delivered and read start at since; these two are what the member has reported,
+	ConfirmedRead      uint64                 `protobuf:"varint,10,opt,name=confirmed_read,json=confirmedRead,proto3" json:"confirmed_read,omitempty"`               // up to since
+	HiddenFrom         []uint32               `protobuf:"varint,5,rep,packed,name=hidden_from,json=hiddenFrom,proto3" json:"hidden_from,omitempty"`                  // the numbers of the members who may not see this receipt
+	TicksDelivered     uint64                 `protobuf:"varint,6,opt,name=ticks_delivered,json=ticksDelivered,proto3" json:"ticks_delivered,omitempty"`             // the ticks that this member received last
+	TicksRead          uint64                 `protobuf:"varint,7,opt,name=ticks_read,json=ticksRead,proto3" json:"ticks_read,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Receipt) Reset() {
@@ -148,6 +150,20 @@ func (x *Receipt) GetRead() uint64 {
 	return 0
 }
 
+func (x *Receipt) GetConfirmedDelivered() uint64 {
+	if x != nil {
+		return x.ConfirmedDelivered
+	}
+	return 0
+}
+
+func (x *Receipt) GetConfirmedRead() uint64 {
+	if x != nil {
+		return x.ConfirmedRead
+	}
+	return 0
+}
+
 func (x *Receipt) GetHiddenFrom() []uint32 {
 	if x != nil {
 		return x.HiddenFrom
@@ -175,13 +191,16 @@ const file_actors_chat_receipts_receipts_proto_rawDesc = "" +
 	"\n" +
 	"#actors/chat/receipts/receipts.proto\x12\x0fmuster.receipts\">\n" +
 	"\bReceipts\x122\n" +
-	"\amembers\x18\x01 \x03(\v2\x18.muster.receipts.ReceiptR\amembers\"\xe6\x01\n" +
+	"\amembers\x18\x01 \x03(\v2\x18.muster.receipts.ReceiptR\amembers\"\xbe\x02\n" +
 	"\aReceipt\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x14\n" +
 	"\x05since\x18\b \x01(\x04R\x05since\x12\x1c\n" +
 	"\tdelivered\x18\x03 \x01(\x04R\tdelivered\x12\x12\n" +
-	"\x04read\x18\x04 \x01(\x04R\x04read\x12\x1f\n" +
+	"\x04read\x18\x04 \x01(\x04R\x04read\x12/\n" +
+	"\x13confirmed_delivered\x18\t \x01(\x04R\x12confirmedDelivered\x12%\n" +
+	"\x0econfirmed_read\x18\n" +
+	" \x01(\x04R\rconfirmedRead\x12\x1f\n" +
 	"\vhidden_from\x18\x05 \x03(\rR\n" +
 	"hiddenFrom\x12'\n" +
 	"\x0fticks_delivered\x18\x06 \x01(\x04R\x0eticksDelivered\x12\x1d\n" +

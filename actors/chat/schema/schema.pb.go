@@ -34,7 +34,7 @@ type Head struct {
 	Ephemeral     bool                   `protobuf:"varint,26,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                 // the room is a lobby that is not a conversation
 	IdsFrom       int64                  `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`      // an ephemeral lobby has deleted the client IDs from before this time
 	Offset        uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                        // the last entry
-	At            int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                // when the last entry was written
+	At            int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                // when the last message was sent, or the room was created
 	Count         uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                          // the number of messages up to the last entry
 	LastMessage   uint64                 `protobuf:"varint,12,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
 	First         uint64                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`                           // the oldest retained entry
@@ -45,7 +45,8 @@ type Head struct {
 	Reacted       []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
 	ReactedAt     int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
 	Streams       []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
-	Pins          []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"` // most recently pinned first
+	Pins          []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`       // most recently pinned first
+	Private       []*PrivateLog          `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"` // in a direct room: one for each member who has acted while blocked
 	Members       uint32                 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
 	Owner         string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
 	LastJoin      uint64                 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
@@ -228,6 +229,13 @@ func (x *Head) GetPins() []*Pin {
 	return nil
 }
 
+func (x *Head) GetPrivate() []*PrivateLog {
+	if x != nil {
+		return x.Private
+	}
+	return nil
+}
+
 func (x *Head) GetMembers() uint32 {
 	if x != nil {
 		return x.Members
@@ -360,6 +368,7 @@ type Member struct {
 	Peer          string                 `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`                                   // in a direct room: the other user
 	Blocks        bool                   `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`                              // this user has blocked the peer
 	BlocksKnown   bool                   `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"` // the user's conversation list has reported blocks
+	Unlisted      bool                   `protobuf:"varint,70,opt,name=unlisted,proto3" json:"unlisted,omitempty"`                          // the peer opened the room while blocked, so it is not in this user's list
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -562,11 +571,19 @@ func (x *Member) GetBlocksKnown() bool {
 	return false
 }
 
+func (x *Member) GetUnlisted() bool {
+	if x != nil {
+		return x.Unlisted
+	}
+	return false
+}
+
 // Entry is an entry of the log.
 type Entry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Message       *wire.RoomMessage      `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	OnlyFor       string                 `protobuf:"bytes,3,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"`                           // only this user, the author, sees the entry, because the peer has blocked them
+	OnlyFor       string                 `protobuf:"bytes,3,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"`                           // only this user sees the entry, because the peer has blocked them
+	Views         []*View                `protobuf:"bytes,70,rep,name=views,proto3" json:"views,omitempty"`                                             // how the entry differs for the members in Head.private
 	Changed       uint64                 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`                                         // the last entry that edits or deletes this message
 	Previous      uint64                 `protobuf:"varint,2,opt,name=previous,proto3" json:"previous,omitempty"`                                       // the author's previous entry
 	Skip          uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`                                               // a much earlier entry of the author, which shortens long walks
@@ -621,6 +638,13 @@ func (x *Entry) GetOnlyFor() string {
 		return x.OnlyFor
 	}
 	return ""
+}
+
+func (x *Entry) GetViews() []*View {
+	if x != nil {
+		return x.Views
+	}
+	return nil
 }
 
 func (x *Entry) GetChanged() uint64 {
@@ -679,6 +703,254 @@ func (x *Entry) GetCause() string {
 	return ""
 }
 
+// PrivateLog summarizes what a member of a direct room has done while blocked, and only they can see.
+type PrivateLog struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Member        uint32                 `protobuf:"varint,1,opt,name=member,proto3" json:"member,omitempty"`                              // Member.number
+	Count         uint64                 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`                                // the number of their hidden messages
+	LastMessage   uint64                 `protobuf:"varint,3,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"` // the last of those
+	At            int64                  `protobuf:"varint,4,opt,name=at,proto3" json:"at,omitempty"`                                      // when it was sent
+	Reacted       []uint64               `protobuf:"varint,5,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`                     // messages with private reactions that no entry has announced yet
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrivateLog) Reset() {
+	*x = PrivateLog{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrivateLog) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrivateLog) ProtoMessage() {}
+
+func (x *PrivateLog) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrivateLog.ProtoReflect.Descriptor instead.
+func (*PrivateLog) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *PrivateLog) GetMember() uint32 {
+	if x != nil {
+		return x.Member
+	}
+	return 0
+}
+
+func (x *PrivateLog) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *PrivateLog) GetLastMessage() uint64 {
+	if x != nil {
+		return x.LastMessage
+	}
+	return 0
+}
+
+func (x *PrivateLog) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *PrivateLog) GetReacted() []uint64 {
+	if x != nil {
+		return x.Reacted
+	}
+	return nil
+}
+
+// View is how an entry differs for a member of a direct room because of what they have done while blocked. Where a
+// field is not set, the member sees the same as their peer.
+type View struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Member        uint32                 `protobuf:"varint,1,opt,name=member,proto3" json:"member,omitempty"`                              // Member.number
+	HiddenCount   uint64                 `protobuf:"varint,2,opt,name=hidden_count,json=hiddenCount,proto3" json:"hidden_count,omitempty"` // PrivateLog.count at this entry
+	Content       *wire.RoomMessage      `protobuf:"bytes,3,opt,name=content,proto3" json:"content,omitempty"`                             // the message's content after a private edit or chunk
+	Reactions     *PrivateReactions      `protobuf:"bytes,4,opt,name=reactions,proto3" json:"reactions,omitempty"`
+	Replies       uint64                 `protobuf:"varint,5,opt,name=replies,proto3" json:"replies,omitempty"` // these four replace the fields of the same name in the entry and its message
+	LastReply     uint64                 `protobuf:"varint,6,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`
+	ReplyNumber   uint64                 `protobuf:"varint,7,opt,name=reply_number,json=replyNumber,proto3" json:"reply_number,omitempty"`
+	PreviousReply uint64                 `protobuf:"varint,8,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"`
+	Reacted       []uint64               `protobuf:"varint,9,rep,packed,name=reacted,proto3" json:"reacted,omitempty"` // further messages whose reactions the entry announces
+	PinsChanged   bool                   `protobuf:"varint,10,opt,name=pins_changed,json=pinsChanged,proto3" json:"pins_changed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *View) Reset() {
+	*x = View{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *View) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*View) ProtoMessage() {}
+
+func (x *View) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use View.ProtoReflect.Descriptor instead.
+func (*View) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *View) GetMember() uint32 {
+	if x != nil {
+		return x.Member
+	}
+	return 0
+}
+
+func (x *View) GetHiddenCount() uint64 {
+	if x != nil {
+		return x.HiddenCount
+	}
+	return 0
+}
+
+func (x *View) GetContent() *wire.RoomMessage {
+	if x != nil {
+		return x.Content
+	}
+	return nil
+}
+
+func (x *View) GetReactions() *PrivateReactions {
+	if x != nil {
+		return x.Reactions
+	}
+	return nil
+}
+
+func (x *View) GetReplies() uint64 {
+	if x != nil {
+		return x.Replies
+	}
+	return 0
+}
+
+func (x *View) GetLastReply() uint64 {
+	if x != nil {
+		return x.LastReply
+	}
+	return 0
+}
+
+func (x *View) GetReplyNumber() uint64 {
+	if x != nil {
+		return x.ReplyNumber
+	}
+	return 0
+}
+
+func (x *View) GetPreviousReply() uint64 {
+	if x != nil {
+		return x.PreviousReply
+	}
+	return 0
+}
+
+func (x *View) GetReacted() []uint64 {
+	if x != nil {
+		return x.Reacted
+	}
+	return nil
+}
+
+func (x *View) GetPinsChanged() bool {
+	if x != nil {
+		return x.PinsChanged
+	}
+	return false
+}
+
+// PrivateReactions are a message's reactions as one member sees them.
+type PrivateReactions struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Counts        []*wire.Reaction       `protobuf:"bytes,1,rep,name=counts,proto3" json:"counts,omitempty"`
+	Keys          []string               `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty"` // the member's own
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrivateReactions) Reset() {
+	*x = PrivateReactions{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrivateReactions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrivateReactions) ProtoMessage() {}
+
+func (x *PrivateReactions) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrivateReactions.ProtoReflect.Descriptor instead.
+func (*PrivateReactions) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *PrivateReactions) GetCounts() []*wire.Reaction {
+	if x != nil {
+		return x.Counts
+	}
+	return nil
+}
+
+func (x *PrivateReactions) GetKeys() []string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
 // ReactionKeys are one member's reactions to one message.
 type ReactionKeys struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -689,7 +961,7 @@ type ReactionKeys struct {
 
 func (x *ReactionKeys) Reset() {
 	*x = ReactionKeys{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -701,7 +973,7 @@ func (x *ReactionKeys) String() string {
 func (*ReactionKeys) ProtoMessage() {}
 
 func (x *ReactionKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -714,7 +986,7 @@ func (x *ReactionKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionKeys.ProtoReflect.Descriptor instead.
 func (*ReactionKeys) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{3}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ReactionKeys) GetKeys() []string {
@@ -735,7 +1007,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -747,7 +1019,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -760,7 +1032,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{4}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Pin) GetOffset() uint64 {
@@ -788,7 +1060,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -800,7 +1072,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -813,7 +1085,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{5}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Stream) GetOffset() uint64 {
@@ -841,7 +1113,7 @@ type StreamTail struct {
 
 func (x *StreamTail) Reset() {
 	*x = StreamTail{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -853,7 +1125,7 @@ func (x *StreamTail) String() string {
 func (*StreamTail) ProtoMessage() {}
 
 func (x *StreamTail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -866,7 +1138,7 @@ func (x *StreamTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamTail.ProtoReflect.Descriptor instead.
 func (*StreamTail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{6}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *StreamTail) GetText() string {
@@ -896,7 +1168,7 @@ type Round struct {
 
 func (x *Round) Reset() {
 	*x = Round{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -908,7 +1180,7 @@ func (x *Round) String() string {
 func (*Round) ProtoMessage() {}
 
 func (x *Round) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -921,7 +1193,7 @@ func (x *Round) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Round.ProtoReflect.Descriptor instead.
 func (*Round) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Round) GetAt() int64 {
@@ -964,16 +1236,17 @@ type Message struct {
 	//	*Message_Scheduled
 	//	*Message_Failed
 	What          isMessage_What `protobuf_oneof:"what"`
-	Peer          string         `protobuf:"bytes,4,opt,name=peer,proto3" json:"peer,omitempty"`      // with member, from a direct room: the other user
-	Bodies        bool           `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"` // with erased: also delete the user's messages
-	Ended         bool           `protobuf:"varint,6,opt,name=ended,proto3" json:"ended,omitempty"`   // with member: the room has ended and no longer names the user
+	Peer          string         `protobuf:"bytes,4,opt,name=peer,proto3" json:"peer,omitempty"`                                          // with member, from a direct room: the other user
+	Bodies        bool           `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"`                                     // with erased: also delete the user's messages
+	Ended         bool           `protobuf:"varint,6,opt,name=ended,proto3" json:"ended,omitempty"`                                       // with member: the room has ended and no longer names the user
+	UnlessBlocked bool           `protobuf:"varint,70,opt,name=unless_blocked,json=unlessBlocked,proto3" json:"unless_blocked,omitempty"` // with member: do not add the room if the user has blocked the peer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -985,7 +1258,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +1271,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -1074,6 +1347,13 @@ func (x *Message) GetEnded() bool {
 	return false
 }
 
+func (x *Message) GetUnlessBlocked() bool {
+	if x != nil {
+		return x.UnlessBlocked
+	}
+	return false
+}
+
 type isMessage_What interface {
 	isMessage_What()
 }
@@ -1119,7 +1399,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1131,7 +1411,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1144,7 +1424,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Scheduled) GetMessage() *wire.ScheduledMessage {
@@ -1165,7 +1445,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xfe\a\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xb1\b\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -1190,7 +1470,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12-\n" +
 	"\astreams\x18\x18 \x03(\v2\x13.muster.chat.StreamR\astreams\x12$\n" +
-	"\x04pins\x18! \x03(\v2\x10.muster.chat.PinR\x04pins\x12\x18\n" +
+	"\x04pins\x18! \x03(\v2\x10.muster.chat.PinR\x04pins\x121\n" +
+	"\aprivate\x18F \x03(\v2\x17.muster.chat.PrivateLogR\aprivate\x12\x18\n" +
 	"\amembers\x18\x05 \x01(\rR\amembers\x12\x14\n" +
 	"\x05owner\x18\r \x01(\tR\x05owner\x12\x1b\n" +
 	"\tlast_join\x18\x11 \x01(\x04R\blastJoin\x12#\n" +
@@ -1207,7 +1488,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\"\x8f\x05\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\"\xab\x05\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
@@ -1240,10 +1521,12 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\bnotified\x18\x16 \x01(\x04R\bnotified\x12\x12\n" +
 	"\x04peer\x18\f \x01(\tR\x04peer\x12\x16\n" +
 	"\x06blocks\x18\r \x01(\bR\x06blocks\x12!\n" +
-	"\fblocks_known\x18\x0e \x01(\bR\vblocksKnown\"\xc2\x02\n" +
+	"\fblocks_known\x18\x0e \x01(\bR\vblocksKnown\x12\x1a\n" +
+	"\bunlisted\x18F \x01(\bR\bunlisted\"\xeb\x02\n" +
 	"\x05Entry\x120\n" +
 	"\amessage\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\amessage\x12\x19\n" +
-	"\bonly_for\x18\x03 \x01(\tR\aonlyFor\x12\x18\n" +
+	"\bonly_for\x18\x03 \x01(\tR\aonlyFor\x12'\n" +
+	"\x05views\x18F \x03(\v2\x11.muster.chat.ViewR\x05views\x12\x18\n" +
 	"\achanged\x18\x05 \x01(\x04R\achanged\x12\x1a\n" +
 	"\bprevious\x18\x02 \x01(\x04R\bprevious\x12\x12\n" +
 	"\x04skip\x18\a \x01(\x04R\x04skip\x12\x1f\n" +
@@ -1253,7 +1536,30 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"last_reply\x18\b \x01(\x04R\tlastReply\x12%\n" +
 	"\x0eprevious_reply\x18\t \x01(\x04R\rpreviousReply\x12\x14\n" +
-	"\x05cause\x18\x14 \x01(\tR\x05cause\"\"\n" +
+	"\x05cause\x18\x14 \x01(\tR\x05cause\"\x87\x01\n" +
+	"\n" +
+	"PrivateLog\x12\x16\n" +
+	"\x06member\x18\x01 \x01(\rR\x06member\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\x04R\x05count\x12!\n" +
+	"\flast_message\x18\x03 \x01(\x04R\vlastMessage\x12\x0e\n" +
+	"\x02at\x18\x04 \x01(\x03R\x02at\x12\x18\n" +
+	"\areacted\x18\x05 \x03(\x04R\areacted\"\xf0\x02\n" +
+	"\x04View\x12\x16\n" +
+	"\x06member\x18\x01 \x01(\rR\x06member\x12!\n" +
+	"\fhidden_count\x18\x02 \x01(\x04R\vhiddenCount\x120\n" +
+	"\acontent\x18\x03 \x01(\v2\x16.muster.v1.RoomMessageR\acontent\x12;\n" +
+	"\treactions\x18\x04 \x01(\v2\x1d.muster.chat.PrivateReactionsR\treactions\x12\x18\n" +
+	"\areplies\x18\x05 \x01(\x04R\areplies\x12\x1d\n" +
+	"\n" +
+	"last_reply\x18\x06 \x01(\x04R\tlastReply\x12!\n" +
+	"\freply_number\x18\a \x01(\x04R\vreplyNumber\x12%\n" +
+	"\x0eprevious_reply\x18\b \x01(\x04R\rpreviousReply\x12\x18\n" +
+	"\areacted\x18\t \x03(\x04R\areacted\x12!\n" +
+	"\fpins_changed\x18\n" +
+	" \x01(\bR\vpinsChanged\"S\n" +
+	"\x10PrivateReactions\x12+\n" +
+	"\x06counts\x18\x01 \x03(\v2\x13.muster.v1.ReactionR\x06counts\x12\x12\n" +
+	"\x04keys\x18\x02 \x03(\tR\x04keys\"\"\n" +
 	"\fReactionKeys\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\tR\x04keys\"8\n" +
 	"\x03Pin\x12\x16\n" +
@@ -1270,7 +1576,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05fresh\x18\x02 \x01(\x04R\x05fresh\x12\x18\n" +
 	"\adeleted\x18\x03 \x03(\x04R\adeleted\x12\x12\n" +
-	"\x04from\x18\x04 \x01(\tR\x04from\"\x8b\x02\n" +
+	"\x04from\x18\x04 \x01(\tR\x04from\"\xb2\x02\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -1279,7 +1585,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x06failed\x18\b \x01(\v2\x16.muster.chat.ScheduledH\x00R\x06failed\x12\x12\n" +
 	"\x04peer\x18\x04 \x01(\tR\x04peer\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
-	"\x05ended\x18\x06 \x01(\bR\x05endedB\x06\n" +
+	"\x05ended\x18\x06 \x01(\bR\x05ended\x12%\n" +
+	"\x0eunless_blocked\x18F \x01(\bR\runlessBlockedB\x06\n" +
 	"\x04what\"\\\n" +
 	"\tScheduled\x125\n" +
 	"\amessage\x18\x01 \x01(\v2\x1b.muster.v1.ScheduledMessageR\amessage\x12\x18\n" +
@@ -1297,35 +1604,44 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 	return file_actors_chat_schema_schema_proto_rawDescData
 }
 
-var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(*Head)(nil),                  // 0: muster.chat.Head
 	(*Member)(nil),                // 1: muster.chat.Member
 	(*Entry)(nil),                 // 2: muster.chat.Entry
-	(*ReactionKeys)(nil),          // 3: muster.chat.ReactionKeys
-	(*Pin)(nil),                   // 4: muster.chat.Pin
-	(*Stream)(nil),                // 5: muster.chat.Stream
-	(*StreamTail)(nil),            // 6: muster.chat.StreamTail
-	(*Round)(nil),                 // 7: muster.chat.Round
-	(*Message)(nil),               // 8: muster.chat.Message
-	(*Scheduled)(nil),             // 9: muster.chat.Scheduled
-	(*wire.RoomMessage)(nil),      // 10: muster.v1.RoomMessage
-	(*wire.ScheduledMessage)(nil), // 11: muster.v1.ScheduledMessage
+	(*PrivateLog)(nil),            // 3: muster.chat.PrivateLog
+	(*View)(nil),                  // 4: muster.chat.View
+	(*PrivateReactions)(nil),      // 5: muster.chat.PrivateReactions
+	(*ReactionKeys)(nil),          // 6: muster.chat.ReactionKeys
+	(*Pin)(nil),                   // 7: muster.chat.Pin
+	(*Stream)(nil),                // 8: muster.chat.Stream
+	(*StreamTail)(nil),            // 9: muster.chat.StreamTail
+	(*Round)(nil),                 // 10: muster.chat.Round
+	(*Message)(nil),               // 11: muster.chat.Message
+	(*Scheduled)(nil),             // 12: muster.chat.Scheduled
+	(*wire.RoomMessage)(nil),      // 13: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),         // 14: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil), // 15: muster.v1.ScheduledMessage
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	5,  // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	4,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
-	7,  // 2: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	7,  // 3: muster.chat.Head.round:type_name -> muster.chat.Round
-	10, // 4: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
-	9,  // 5: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	9,  // 6: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
-	11, // 7: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	8,  // [8:8] is the sub-list for method output_type
-	8,  // [8:8] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	8,  // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	7,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	3,  // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
+	10, // 3: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	10, // 4: muster.chat.Head.round:type_name -> muster.chat.Round
+	13, // 5: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	4,  // 6: muster.chat.Entry.views:type_name -> muster.chat.View
+	13, // 7: muster.chat.View.content:type_name -> muster.v1.RoomMessage
+	5,  // 8: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
+	14, // 9: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
+	12, // 10: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	12, // 11: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	15, // 12: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_schema_schema_proto_init() }
@@ -1333,7 +1649,7 @@ func file_actors_chat_schema_schema_proto_init() {
 	if File_actors_chat_schema_schema_proto != nil {
 		return
 	}
-	file_actors_chat_schema_schema_proto_msgTypes[8].OneofWrappers = []any{
+	file_actors_chat_schema_schema_proto_msgTypes[11].OneofWrappers = []any{
 		(*Message_Member)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_Erased)(nil),
@@ -1346,7 +1662,7 @@ func file_actors_chat_schema_schema_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

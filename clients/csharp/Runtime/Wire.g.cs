@@ -3651,6 +3651,8 @@ namespace Muster {
 		public string User = "";
 		/// <summary>Return only the replies to the message at this offset, starting with the latest page. For the next page, set `before` to the `from` of the previous page.</summary>
 		public ulong ReplyTo;
+		/// <summary>If true, return only messages, including deleted ones, and skip all other entries. The page then has the latest `limit` messages that the user can see, and their offsets are not consecutive. It cannot be used with `after`. Servers that predate this field ignore it.</summary>
+		public bool MessagesOnly;
 
 		internal override string Method => "history";
 		internal override Repeat Repeat => Repeat.Never;
@@ -3662,6 +3664,7 @@ namespace Muster {
 			Limit = Codec.Uint32(json["limit"]),
 			User = Codec.String(json["user"]),
 			ReplyTo = Codec.Uint64(json["reply_to"]),
+			MessagesOnly = Codec.Bool(json["messages_only"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3671,6 +3674,7 @@ namespace Muster {
 			Codec.Put(json, "limit", Limit);
 			Codec.Put(json, "user", User);
 			Codec.Put(json, "reply_to", ReplyTo);
+			Codec.Put(json, "messages_only", MessagesOnly);
 			return json;
 		}
 	}

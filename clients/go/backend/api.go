@@ -507,7 +507,7 @@ func (c *Client) History(ctx context.Context, room string, r HistoryRequest) (Hi
 	return ask[HistoryReply](ctx, c, call{
 		method: "GET", path: "/v1/rooms/{room}/messages",
 		args:   []any{room},
-		query:  map[string]any{"after": r.After, "before": r.Before, "limit": r.Limit, "reply_to": r.ReplyTo, "oldest": r.Oldest},
+		query:  map[string]any{"after": r.After, "before": r.Before, "limit": r.Limit, "reply_to": r.ReplyTo, "oldest": r.Oldest, "messages_only": r.MessagesOnly},
 		asUser: true,
 	})
 }
@@ -1555,6 +1555,8 @@ type HistoryRequest struct {
 	ReplyTo int64 `json:"-"`
 	// If true, start at the oldest retained entry.
 	Oldest bool `json:"-"`
+	// If true, return only messages, and skip all other entries.
+	MessagesOnly bool `json:"-"`
 }
 
 // ImportContactsRequest holds the parameters of ImportContacts.

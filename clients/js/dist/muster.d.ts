@@ -2441,6 +2441,8 @@ export interface History {
     user?: string;
     /** Return only the replies to the message at this offset, starting with the latest page. For the next page, set `before` to the `from` of the previous page. */
     reply_to?: number;
+    /** If true, return only messages, including deleted ones, and skip all other entries. The page then has the latest `limit` messages that the user can see, and their offsets are not consecutive. It cannot be used with `after`. Servers that predate this field ignore it. */
+    messages_only?: boolean;
 }
 /** Histories returns the log entries after a given offset for several rooms at once. */
 export interface Histories {

@@ -609,7 +609,8 @@ var Operations = class {
 				"before",
 				"limit",
 				"reply_to",
-				"oldest"
+				"oldest",
+				"messages_only"
 			],
 			asUser: true
 		}, request, options);

@@ -1015,6 +1015,8 @@ export interface HistoryRequest {
     reply_to?: number;
     /** If true, start at the oldest retained entry. */
     oldest?: boolean;
+    /** If true, return only messages, and skip all other entries. */
+    messages_only?: boolean;
 }
 /** ImportContactsRequest holds the parameters of ImportContacts. */
 export interface ImportContactsRequest {

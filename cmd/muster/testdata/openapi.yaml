@@ -7103,6 +7103,13 @@ paths:
           schema:
             description: If true, start at the oldest retained entry.
             type: boolean
+        - description: If true, return only messages, and skip all other entries.
+          explode: false
+          in: query
+          name: messages_only
+          schema:
+            description: If true, return only messages, and skip all other entries.
+            type: boolean
       responses:
         "200":
           content:

@@ -362,7 +362,7 @@ export abstract class Operations {
 
   /** List a room's message history. */
   history(room: string, request?: HistoryRequest, options?: CallOptions): Promise<HistoryReply> {
-    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages", args: [room], query: ["after", "before", "limit", "reply_to", "oldest"], asUser: true }, request, options);
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages", args: [room], query: ["after", "before", "limit", "reply_to", "oldest", "messages_only"], asUser: true }, request, options);
   }
 
   /**
@@ -1341,6 +1341,8 @@ export interface HistoryRequest {
   reply_to?: number;
   /** If true, start at the oldest retained entry. */
   oldest?: boolean;
+  /** If true, return only messages, and skip all other entries. */
+  messages_only?: boolean;
 }
 
 /** ImportContactsRequest holds the parameters of ImportContacts. */
