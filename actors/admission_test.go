@@ -31,7 +31,8 @@ func commandNeed(c *wire.Command) shard.DiskNeed {
 // A command that no host mentions, such as edit or history, gets the need that the schema declares.
 func TestEveryCommandIsClassified(t *testing.T) {
 	for want, commands := range map[shard.DiskNeed]string{
-		shard.NeedsNothing: `history room.get room.members conversations cast receipts ack lobby.mine lobby.token read`,
+		shard.NeedsNothing: `history room.get room.members conversations cast receipts ack lobby.mine lobby.token read
+			queue.status`,
 		shard.NeedsReserve: `room.end delete room.remove room.quit room.mute queue.leave queue.release scheduled
 			room.set={"settings":{"keep_bytes":1048576}} scheduled={"client_id":"1","cancel":true} react={"end":true}
 			lobby.invite={"end":true} lobby.reserve={"end":true} room.add={"role":"member"}`,

@@ -7722,6 +7722,7 @@ type Ask struct {
 	//	*Ask_Relay
 	//	*Ask_Bearer
 	//	*Ask_Census
+	//	*Ask_Pools
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7983,6 +7984,15 @@ func (x *Ask) GetCensus() *Census {
 	return nil
 }
 
+func (x *Ask) GetPools() bool {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Pools); ok {
+			return x.Pools
+		}
+	}
+	return false
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -8075,6 +8085,10 @@ type Ask_Census struct {
 	Census *Census `protobuf:"bytes,112,opt,name=census,proto3,oneof"`
 }
 
+type Ask_Pools struct {
+	Pools bool `protobuf:"varint,125,opt,name=pools,proto3,oneof"` // of any shard: the names of the matchmaking pools, as JSON
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -8118,6 +8132,8 @@ func (*Ask_Relay) isAsk_What() {}
 func (*Ask_Bearer) isAsk_What() {}
 
 func (*Ask_Census) isAsk_What() {}
+
+func (*Ask_Pools) isAsk_What() {}
 
 // Relay is a question of one edge to another, or its answer. Edges have links with cores only.
 type Relay struct {
@@ -10293,7 +10309,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\x96\b\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\xae\b\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -10320,7 +10336,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05party\x18< \x01(\v2\x12.muster.link.PartyH\x00R\x05party\x12*\n" +
 	"\x05relay\x18n \x01(\v2\x12.muster.link.RelayH\x00R\x05relay\x12-\n" +
 	"\x06bearer\x18o \x01(\v2\x13.muster.link.BearerH\x00R\x06bearer\x12-\n" +
-	"\x06census\x18p \x01(\v2\x13.muster.link.CensusH\x00R\x06censusB\x06\n" +
+	"\x06census\x18p \x01(\v2\x13.muster.link.CensusH\x00R\x06census\x12\x16\n" +
+	"\x05pools\x18} \x01(\bH\x00R\x05poolsB\x06\n" +
 	"\x04what\"\xbe\x01\n" +
 	"\x05Relay\x12\x12\n" +
 	"\x04edge\x18\x01 \x01(\tR\x04edge\x12\x12\n" +
@@ -10879,6 +10896,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Relay)(nil),
 		(*Ask_Bearer)(nil),
 		(*Ask_Census)(nil),
+		(*Ask_Pools)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[75].OneofWrappers = []any{
 		(*Relay_Answer)(nil),

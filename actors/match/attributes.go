@@ -42,7 +42,7 @@ func (p *Pool) attributesOf(users []seating.Companion, given string, backend boo
 	}
 	for _, name := range p.attributes() {
 		if all[name] == nil {
-			return nil, fmt.Errorf("attributes: the pool requires %s for every player", name)
+			return nil, explainMissing(users, name)
 		}
 	}
 	for _, n := range p.Near {
@@ -51,6 +51,28 @@ func (p *Pool) attributesOf(users []seating.Companion, given string, backend boo
 		}
 	}
 	return all, nil
+}
+
+// explainMissing returns the reason why combineAttributes has dropped an attribute. It names no value, because the
+// members of a party cannot read each other's tokens.
+func explainMissing(users []seating.Companion, name string) error {
+	for _, u := range users {
+		if parseAttributes(u.Attributes)[name] == nil {
+			return fmt.Errorf("attributes: the pool requires %s for every player, and %s has none", name, u.User)
+		}
+	}
+	return fmt.Errorf("attributes: the party's members disagree on %s, which must be the same for all of them", name)
+}
+
+// membersOf returns the Ticket.members to store. A single user's attributes are the ticket's, so it stores none.
+func membersOf(users []seating.Companion) (members []*wire.TicketMember) {
+	if len(users) == 1 {
+		return nil
+	}
+	for _, u := range users {
+		members = append(members, &wire.TicketMember{User: u.User, Attributes: u.Attributes})
+	}
+	return members
 }
 
 // combineAttributes merges the attributes in the users' tokens: the mean of each number, and each string on which all

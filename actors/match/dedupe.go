@@ -3,8 +3,6 @@ package match
 import (
 	"cmp"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -24,15 +22,15 @@ func (s *step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
 			Id: first.Offset, Pool: s.name, State: ended, Users: []string{s.in.User},
 			Since: uint64(first.At), Until: uint64(s.now),
 		}
-		if i, found := s.findTicket(first.Offset); found {
-			shown, s.out.Wait = publicTicket(s.tickets[i]), s.tickets[i].Ticket.State == ""
+		if t := s.tickets.find(first.Offset); t != nil {
+			shown, s.out.Wait = publicTicket(t), t.Ticket.State == ""
 		}
 		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown}}}
 	case c.GetQueueClaim() != nil && first.Offset != 0:
 		lease := &wire.QueueClaimReply{Claim: first.Offset, Until: uint64(first.At + leaseMs)}
-		for _, t := range s.tickets {
+		for t := range s.tickets.all() {
 			if t.Lease == lease.Claim && t.LeasedUntil > s.now && t.Ticket.Room == "" {
-				lease.Tickets = append(lease.Tickets, proto.CloneOf(t.Ticket))
+				lease.Tickets = append(lease.Tickets, leasedTicket(t))
 			}
 		}
 		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueClaim{QueueClaim: lease}}}

@@ -18,6 +18,8 @@
 //
 //	seats.go                the seats actor
 //	queue.go, match.proto   the queue and its rows
+//	list.go, status.go      the tickets in memory; a pool's length and expected wait
+//	scan.go                 the periodic pass that expires and matches tickets
 //	tickets.go              creating and ending tickets
 //	matches.go              creating a match, and the answers from its lobby
 //	leases.go               the commands of an external matcher

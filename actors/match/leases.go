@@ -21,7 +21,7 @@ const (
 
 func (s *step) handleClaim(m *wire.QueueClaim) kernel.Reply {
 	r, bytes := &wire.QueueClaimReply{}, 0
-	for _, t := range s.tickets {
+	for t := range s.tickets.all() {
 		if len(r.Tickets) == int(cmp.Or(m.Limit, defaultLeaseSize)) || bytes > maxLeaseBytes {
 			break
 		}
@@ -33,28 +33,40 @@ func (s *step) handleClaim(m *wire.QueueClaim) kernel.Reply {
 		}
 		t.Lease, t.LeasedUntil = r.Claim, int64(r.Until)
 		s.storeTicket(t)
-		r.Tickets, bytes = append(r.Tickets, proto.CloneOf(t.Ticket)), bytes+proto.Size(t.Ticket)
+		leased := leasedTicket(t)
+		r.Tickets, bytes = append(r.Tickets, leased), bytes+proto.Size(leased)
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueClaim{QueueClaim: r}}}
 }
 
-// handleCommit creates a match from leased tickets. While the match lasts, a retry returns the same lobby.
+// leasedTicket returns a ticket as an external matcher sees it.
+func leasedTicket(t *ticket) *wire.Ticket {
+	m := proto.CloneOf(t.Ticket)
+	if len(m.Members) == 0 { // a single user, or a ticket from an earlier release
+		for _, user := range m.Users {
+			m.Members = append(m.Members, &wire.TicketMember{User: user, Attributes: m.Attributes})
+		}
+	}
+	return m
+}
+
+// handleCommit creates a match from the tickets of one or more leases. While the match lasts, a retry returns the same
+// lobby.
 func (s *step) handleCommit(m *wire.QueueCommit) kernel.Reply {
 	match := candidate{region: m.Region}
 	for _, pick := range m.Tickets {
-		i, known := s.findTicket(pick.Id)
-		if !known || s.tickets[i].Lease != m.Claim {
+		t := s.tickets.find(pick.Id)
+		if t == nil || t.Lease != cmp.Or(pick.Claim, m.Claim) {
 			return kernel.Reject(core.Conflict, "the ticket %d has ended or does not belong to this claim", pick.Id)
 		}
-		match.tickets, match.teams = append(match.tickets, s.tickets[i]), append(match.teams, pick.Type)
+		match.tickets, match.teams = append(match.tickets, t), append(match.teams, pick.Type)
 	}
-	first := match.tickets[0]
-	room := first.Ticket.Room
+	room := match.tickets[0].Ticket.Room
 	switch other := func(t *ticket) bool { return t.Ticket.Room != room }; {
 	case slices.ContainsFunc(match.tickets, other), room != "" && len(s.byRoom[room]) != len(match.tickets):
 		return kernel.Reject(core.Conflict, "some of the tickets are in another match")
 	case room != "":
-	case first.LeasedUntil <= s.now:
+	case slices.ContainsFunc(match.tickets, func(t *ticket) bool { return t.LeasedUntil <= s.now }):
 		return kernel.Reject(core.Conflict, "the claim has expired")
 	case players(match.tickets) > s.pool.Max:
 		return kernel.Reject(core.Full, "a match in this pool can have at most %d players", s.pool.Max)
@@ -73,7 +85,7 @@ func (s *step) handleCommit(m *wire.QueueCommit) kernel.Reply {
 
 // handleRelease returns the tickets of a lease that are not in a match.
 func (s *step) handleRelease(m *wire.QueueRelease) kernel.Reply {
-	for _, t := range s.tickets {
+	for t := range s.tickets.all() {
 		if t.Lease == m.Claim && t.Ticket.Room == "" {
 			t.Lease, t.LeasedUntil = 0, 0
 			s.storeTicket(t)

@@ -27,8 +27,10 @@ const (
 // Head describes the queue as a whole.
 type Head struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Numbers       uint64                 `protobuf:"varint,1,opt,name=numbers,proto3" json:"numbers,omitempty"` // the last number given to a ticket, a match or a lease
-	Alarm         int64                  `protobuf:"varint,2,opt,name=alarm,proto3" json:"alarm,omitempty"`     // the stored timer, in Unix ms
+	Numbers       uint64                 `protobuf:"varint,1,opt,name=numbers,proto3" json:"numbers,omitempty"`                       // the last number given to a ticket, a match or a lease
+	Alarm         int64                  `protobuf:"varint,2,opt,name=alarm,proto3" json:"alarm,omitempty"`                           // the stored timer, in Unix ms
+	Waits         []uint32               `protobuf:"varint,85,rep,packed,name=waits,proto3" json:"waits,omitempty"`                   // how long the most recently matched tickets waited, in ms, oldest first
+	MatchedAt     int64                  `protobuf:"varint,86,opt,name=matched_at,json=matchedAt,proto3" json:"matched_at,omitempty"` // when the last of them was matched, in Unix ms
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -77,6 +79,20 @@ func (x *Head) GetAlarm() int64 {
 	return 0
 }
 
+func (x *Head) GetWaits() []uint32 {
+	if x != nil {
+		return x.Waits
+	}
+	return nil
+}
+
+func (x *Head) GetMatchedAt() int64 {
+	if x != nil {
+		return x.MatchedAt
+	}
+	return 0
+}
+
 // Entry is a ticket in its queue.
 type Entry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -84,6 +100,7 @@ type Entry struct {
 	Awaited       []string               `protobuf:"bytes,2,rep,name=awaited,proto3" json:"awaited,omitempty"`                             // the users whose seats actors have not granted it yet
 	Lease         uint64                 `protobuf:"varint,3,opt,name=lease,proto3" json:"lease,omitempty"`                                // held by an external matcher
 	LeasedUntil   int64                  `protobuf:"varint,4,opt,name=leased_until,json=leasedUntil,proto3" json:"leased_until,omitempty"` // Unix ms
+	Fills         bool                   `protobuf:"varint,85,opt,name=fills,proto3" json:"fills,omitempty"`                               // the ticket's room is a lobby with a vacancy, not a new match
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -146,19 +163,30 @@ func (x *Entry) GetLeasedUntil() int64 {
 	return 0
 }
 
+func (x *Entry) GetFills() bool {
+	if x != nil {
+		return x.Fills
+	}
+	return false
+}
+
 var File_actors_match_match_proto protoreflect.FileDescriptor
 
 const file_actors_match_match_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/match/match.proto\x12\fmuster.match\x1a\x19clients/wire/muster.proto\"6\n" +
+	"\x18actors/match/match.proto\x12\fmuster.match\x1a\x19clients/wire/muster.proto\"k\n" +
 	"\x04Head\x12\x18\n" +
 	"\anumbers\x18\x01 \x01(\x04R\anumbers\x12\x14\n" +
-	"\x05alarm\x18\x02 \x01(\x03R\x05alarm\"\x85\x01\n" +
+	"\x05alarm\x18\x02 \x01(\x03R\x05alarm\x12\x14\n" +
+	"\x05waits\x18U \x03(\rR\x05waits\x12\x1d\n" +
+	"\n" +
+	"matched_at\x18V \x01(\x03R\tmatchedAt\"\x9b\x01\n" +
 	"\x05Entry\x12)\n" +
 	"\x06ticket\x18\x01 \x01(\v2\x11.muster.v1.TicketR\x06ticket\x12\x18\n" +
 	"\aawaited\x18\x02 \x03(\tR\aawaited\x12\x14\n" +
 	"\x05lease\x18\x03 \x01(\x04R\x05lease\x12!\n" +
-	"\fleased_until\x18\x04 \x01(\x03R\vleasedUntilB\x15Z\x13muster/actors/matchb\x06proto3"
+	"\fleased_until\x18\x04 \x01(\x03R\vleasedUntil\x12\x14\n" +
+	"\x05fills\x18U \x01(\bR\x05fillsB\x15Z\x13muster/actors/matchb\x06proto3"
 
 var (
 	file_actors_match_match_proto_rawDescOnce sync.Once

@@ -15,6 +15,7 @@ func (s *step) createMatch(m candidate) string {
 	for i, t := range m.tickets {
 		t.Ticket.Room, t.Ticket.Region, t.Ticket.Type = room, m.region, m.teams[i]
 		s.storeTicket(t)
+		s.recordWait(t)
 	}
 	match := &seating.Match{Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: m.players()}
 	s.out.Send(seating.LobbyKind, room, &seating.Message{What: &seating.Message_Match{Match: match}})

@@ -2,7 +2,6 @@ package match
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -22,18 +21,22 @@ type queue struct {
 	name       string
 	pool       *Pool // nil if the pool is not configured
 	head       Head
-	tickets    []*ticket // ordered by ID, which is by age
+	tickets    ticketList
 	byUser     map[string]*ticket
 	byRoom     map[string][]*ticket // the tickets of each match
 	pending    int                  // tickets without a state
 	rejections seating.Rejections
 
+	scan                scan
 	scannedAt, nextScan int64 // the last and the next scan of all tickets, in Unix ms
 }
 
 type ticket struct {
 	Entry
 	traits
+	counted int  // its players, if they count towards ticketList.waiting
+	planned bool // it has not changed since the last search
+	removed bool
 }
 
 func (t *ticket) size() int { return len(t.Ticket.Users) }
@@ -77,7 +80,7 @@ func restoreQueue(name string, pool *Pool, rows core.Rows) *queue {
 }
 
 func (q *queue) index(t *ticket) {
-	if q.tickets = append(q.tickets, t); t.Ticket.State == "" {
+	if q.tickets.add(t); t.Ticket.State == "" {
 		q.pending++
 	}
 	for _, user := range t.Ticket.Users {
@@ -88,21 +91,16 @@ func (q *queue) index(t *ticket) {
 	}
 }
 
-// findTicket returns the position of the ticket with an ID, and whether it exists.
-func (q *queue) findTicket(id uint64) (int, bool) {
-	return slices.BinarySearchFunc(q.tickets, id, func(t *ticket, id uint64) int { return int(t.Ticket.Id - id) })
-}
-
 // Deadline implements kernel.Actor.
 func (q *queue) Deadline() (time.Time, bool) {
-	if len(q.tickets) == 0 {
+	if q.tickets.len() == 0 {
 		return q.IdleTimer.Deadline()
 	}
 	return time.UnixMilli(max(q.nextScan, 1)), true // the first scan is due at once
 }
 
 // Idle implements kernel.Actor.
-func (q *queue) Idle(now time.Time) bool { return len(q.tickets) == 0 && q.IdleTimer.Idle(now) }
+func (q *queue) Idle(now time.Time) bool { return q.tickets.len() == 0 && q.IdleTimer.Idle(now) }
 
 // StillWaits implements kernel.Waiter.
 func (q *queue) StillWaits(in *kernel.Input) bool {
@@ -117,6 +115,8 @@ type step struct {
 	in      *kernel.Input
 	out     *kernel.Output
 	effects Effects
+
+	scanBytes int // see hasRoom
 }
 
 // Step implements kernel.Actor.
@@ -142,7 +142,7 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 }
 
 func (s *step) handleCommand() kernel.Reply {
-	if s.in.Command.GetQueueLeave() != nil && (s.pool != nil || len(s.tickets) > 0) {
+	if s.in.Command.GetQueueLeave() != nil && (s.pool != nil || s.tickets.len() > 0) {
 		return s.handleLeave()
 	}
 	if s.pool == nil {
@@ -151,6 +151,8 @@ func (s *step) handleCommand() kernel.Reply {
 	switch m := s.in.Command.Method.(type) {
 	case *wire.Command_QueueJoin:
 		return s.handleJoin(m.QueueJoin)
+	case *wire.Command_QueueStatus:
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueStatus{QueueStatus: s.status(s.now)}}}
 	case *wire.Command_QueueClaim:
 		return s.handleClaim(m.QueueClaim)
 	case *wire.Command_QueueCommit:
@@ -176,13 +178,13 @@ const (
 
 // scheduleScan brings the next scan forward for a new ticket.
 func (s *step) scheduleScan() {
-	s.nextScan = min(s.nextScan, s.scannedAt+scanSoon+int64(len(s.tickets))/20)
+	s.nextScan = min(s.nextScan, s.scannedAt+scanSoon+int64(s.tickets.len())/20)
 }
 
 // updateTimer keeps a timer stored while the queue has tickets, and reports whether it has changed.
 func (s *step) updateTimer() bool {
 	was := s.head.Alarm
-	if len(s.tickets) == 0 {
+	if s.tickets.len() == 0 {
 		s.head.Alarm = 0
 	} else if was <= s.now {
 		s.head.Alarm = s.now + wakeAfter
@@ -191,29 +193,4 @@ func (s *step) updateTimer() bool {
 		s.out.Timer = kernel.Timer{At: s.head.Alarm, Cancel: was}
 	}
 	return s.head.Alarm != was
-}
-
-// writesPerScan roughly bounds the rows and messages of one scan, which must fit one proposal.
-const writesPerScan = 500
-
-// scanTickets ends the expired tickets and matches the others.
-func (s *step) scanTickets() {
-	s.scannedAt, s.nextScan = s.now, s.now+1
-	enough := func() bool { return len(s.out.Writes)+len(s.out.Messages) >= writesPerScan }
-	free := make([]*ticket, 0, len(s.tickets))
-	for _, t := range slices.Clone(s.tickets) {
-		if s.expireTicket(t); enough() {
-			return
-		} else if t.matchable(s.now) {
-			free = append(free, t)
-		}
-	}
-	if s.pool != nil && !s.pool.Outside {
-		for m := range s.pool.matches(s.now, free) {
-			if s.createMatch(m); enough() {
-				return
-			}
-		}
-	}
-	s.nextScan = s.now + scanEvery
 }

@@ -147,7 +147,7 @@ func TestQueueIsBounded(t *testing.T) {
 		t.Errorf("one ticket more: %+v", r)
 	}
 	if out := q.Step(w.now, &kernel.Input{Timer: true}, nil); len(out.Messages) == 0 ||
-		len(out.Writes) > writesPerScan {
+		len(out.Writes) > writesPerStep {
 		t.Errorf("one look makes %d matches in %d rows", len(out.Messages), len(out.Writes))
 	}
 }
@@ -261,7 +261,7 @@ func (p *Pool) ticketsOf(all []waits) (tickets []*ticket) {
 			Id: uint64(i), State: waiting, Users: make([]string, w.players), Attributes: w.attributes,
 			Regions: w.regions, Since: uint64(-1000 * w.seconds), Until: 1 << 50,
 		}
-		tickets = append(tickets, &ticket{Entry{Ticket: m}, p.traitsOf(m)})
+		tickets = append(tickets, &ticket{Entry: Entry{Ticket: m}, traits: p.traitsOf(m)})
 	}
 	return tickets
 }
@@ -342,7 +342,9 @@ func BenchmarkLook(b *testing.B) {
 			for i, r := range rand.Perm(len(all)) {
 				all[i] = waits{1, 0, fmt.Sprintf(`{"r":%d,"s":%d}`, 2*r, rand.N(3000)), `{"eu":20,"us":40}`}
 			}
-			q.tickets = q.pool.ticketsOf(all)
+			for _, t := range q.pool.ticketsOf(all) {
+				q.tickets.add(t)
+			}
 			for now := time.UnixMilli(0); b.Loop(); now = now.Add(time.Second) {
 				out := q.Step(now, &kernel.Input{Timer: true}, nil)
 				if len(out.Messages) > 0 || q.scannedAt != now.UnixMilli() {

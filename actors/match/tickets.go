@@ -63,13 +63,13 @@ func (s *step) createTicket(m *wire.QueueJoin) kernel.Reply {
 		return kernel.Reject(core.BadRequest, "queue.join.%v", bad)
 	case len(users) > s.pool.teamSize():
 		return kernel.Reject(core.Full, "the pool accepts parties of at most %d", s.pool.teamSize())
-	case len(s.tickets) >= maxTickets:
+	case s.tickets.len() >= maxTickets:
 		return kernel.Reject(core.Limit, "a pool can have at most %d tickets", maxTickets)
 	case s.pending >= maxPending:
 		return kernel.Reject(core.Busy, "too many users are waiting to join")
 	}
 	t := &ticket{Entry: Entry{Ticket: &wire.Ticket{
-		Pool: s.name, Party: m.Party, Attributes: all.String(), Regions: pings.String(),
+		Pool: s.name, Party: m.Party, Attributes: all.String(), Regions: pings.String(), Members: membersOf(users),
 		Since: uint64(s.now), Until: uint64(s.now) + cmp.Or(m.TtlMs, defaultTTL),
 	}}}
 	for _, u := range users {
@@ -84,6 +84,7 @@ func (s *step) createTicket(m *wire.QueueJoin) kernel.Reply {
 		}
 	}
 	t.Ticket.Id, t.Awaited, t.traits = s.nextNumber(), slices.Clone(t.Ticket.Users), s.pool.traitsOf(t.Ticket)
+	t.Ticket.Unmatchable = s.pool.whyUnmatchable(t)
 	s.index(t)
 	s.rejections.Clear(t.Ticket.Users)
 	s.storeTicket(t)
@@ -151,8 +152,7 @@ func (s *step) withdrawTicket(t *ticket, reason string) {
 }
 
 func (s *step) endTicket(t *ticket, reason string) {
-	i, _ := s.findTicket(t.Ticket.Id)
-	s.tickets = slices.Delete(s.tickets, i, i+1)
+	s.tickets.remove(t)
 	for _, user := range t.Ticket.Users {
 		delete(s.byUser, user)
 	}
@@ -177,6 +177,7 @@ func (s *step) setState(t *ticket, state string) {
 }
 
 func (s *step) storeTicket(t *ticket) {
+	s.tickets.update(t)
 	s.out.Writes = append(s.out.Writes, core.Put{Row: ticketRow(t.Ticket.Id), Value: &t.Entry})
 }
 
@@ -196,7 +197,7 @@ func (s *step) sendHolding(t *ticket, h *seating.Holding) {
 // may not exist yet.
 func publicTicket(t *ticket) *wire.Ticket {
 	m := proto.CloneOf(t.Ticket)
-	if m.Attributes, m.Regions = "", ""; m.State == waiting {
+	if m.Attributes, m.Regions, m.Members = "", "", nil; m.State == waiting {
 		m.Room, m.Region, m.Type = "", "", ""
 	}
 	return m

@@ -320,6 +320,12 @@ func (c Commands) QueueLeave(ctx context.Context, m *wire.QueueLeave) (*wire.Emp
 	return r.GetQueueLeave(), err
 }
 
+// QueueStatus returns the length of a pool's queue and the expected wait.
+func (c Commands) QueueStatus(ctx context.Context, m *wire.QueueStatus) (*wire.PoolStatus, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_QueueStatus{QueueStatus: m}})
+	return r.GetQueueStatus(), err
+}
+
 // Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing.
 func (c Commands) Pin(ctx context.Context, m *wire.Pin) (*wire.Empty, error) {
 	m = overlay(new(wire.Pin), m)

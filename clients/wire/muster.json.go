@@ -130,6 +130,8 @@ func (x *Command) Name() string {
 		return "queue.commit"
 	case *Command_QueueRelease:
 		return "queue.release"
+	case *Command_QueueStatus:
+		return "queue.status"
 	case *Command_Pin:
 		return "pin"
 	case *Command_Unpin:
@@ -409,6 +411,8 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.QueueCommit.AppendJSON(putKey(b, start, `"queue.commit":`))
 	case *Command_QueueRelease:
 		b = v.QueueRelease.AppendJSON(putKey(b, start, `"queue.release":`))
+	case *Command_QueueStatus:
+		b = v.QueueStatus.AppendJSON(putKey(b, start, `"queue.status":`))
 	case *Command_Pin:
 		b = v.Pin.AppendJSON(putKey(b, start, `"pin":`))
 	case *Command_Unpin:
@@ -735,6 +739,11 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_QueueRelease{v}
 				f.end("queue.release", v.decodeJSON(d))
 			}
+		case "queue.status":
+			if v := new(QueueStatus); f.alone(x.Method == nil, "queue.status") {
+				x.Method = &Command_QueueStatus{v}
+				f.end("queue.status", v.decodeJSON(d))
+			}
 		case "pin":
 			if v := new(Pin); f.alone(x.Method == nil, "pin") {
 				x.Method = &Command_Pin{v}
@@ -894,6 +903,8 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.QueueCommit.AppendJSON(putKey(b, start, `"queue.commit":`))
 	case *Reply_QueueRelease:
 		b = v.QueueRelease.AppendJSON(putKey(b, start, `"queue.release":`))
+	case *Reply_QueueStatus:
+		b = v.QueueStatus.AppendJSON(putKey(b, start, `"queue.status":`))
 	case *Reply_Pin:
 		b = v.Pin.AppendJSON(putKey(b, start, `"pin":`))
 	case *Reply_Unpin:
@@ -1229,6 +1240,11 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "queue.release") {
 				x.Body = &Reply_QueueRelease{v}
 				f.end("queue.release", v.decodeJSON(d))
+			}
+		case "queue.status":
+			if v := new(PoolStatus); f.alone(x.Body == nil, "queue.status") {
+				x.Body = &Reply_QueueStatus{v}
+				f.end("queue.status", v.decodeJSON(d))
 			}
 		case "pin":
 			if v := new(Empty); f.alone(x.Body == nil, "pin") {
@@ -3112,6 +3128,9 @@ func (x *Ticket) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"reason":`, x.Reason)
 	b = putRaw(b, start, `"attributes":`, x.Attributes)
 	b = putRaw(b, start, `"regions":`, x.Regions)
+	b = putMessages(b, start, `"members":`, x.Members)
+	b = putString(b, start, `"unmatchable":`, x.Unmatchable)
+	b = putNumbers(b, start, `"avoid":`, x.Avoid)
 	return append(b, '}')
 }
 
@@ -3145,6 +3164,138 @@ func (x *Ticket) decodeJSON(d *jx.Decoder) error {
 			f.raw(11, "attributes", &x.Attributes)
 		case "regions":
 			f.raw(12, "regions", &x.Regions)
+		case "members":
+			messages(&f, 13, "members", &x.Members)
+		case "unmatchable":
+			f.str(14, "unmatchable", &x.Unmatchable)
+		case "avoid":
+			f.numbers(15, "avoid", &x.Avoid)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *TicketMember) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"user":`, x.User)
+	b = putRaw(b, start, `"attributes":`, x.Attributes)
+	return append(b, '}')
+}
+
+func (x *TicketMember) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "user":
+			f.str(0, "user", &x.User)
+		case "attributes":
+			f.raw(1, "attributes", &x.Attributes)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QueueStatus) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	return append(b, '}')
+}
+
+func (x *QueueStatus) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *PoolStatus) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putNumber(b, start, `"tickets":`, x.Tickets)
+	b = putNumber(b, start, `"players":`, x.Players)
+	b = putOptional(b, start, `"wait_ms":`, x.WaitMs)
+	b = putNumber(b, start, `"oldest_ms":`, x.OldestMs)
+	b = putNumber(b, start, `"vacancies":`, x.Vacancies)
+	return append(b, '}')
+}
+
+func (x *PoolStatus) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		case "tickets":
+			number(&f, 1, "tickets", &x.Tickets)
+		case "players":
+			number(&f, 2, "players", &x.Players)
+		case "wait_ms":
+			optional(&f, 3, "wait_ms", &x.WaitMs)
+		case "oldest_ms":
+			number(&f, 4, "oldest_ms", &x.OldestMs)
+		case "vacancies":
+			number(&f, 5, "vacancies", &x.Vacancies)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Vacancy) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"region":`, x.Region)
+	b = putNumber(b, start, `"free":`, x.Free)
+	b = putMessages(b, start, `"types":`, x.Types)
+	b = putMessages(b, start, `"players":`, x.Players)
+	return append(b, '}')
+}
+
+func (x *Vacancy) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "region":
+			f.str(1, "region", &x.Region)
+		case "free":
+			number(&f, 2, "free", &x.Free)
+		case "types":
+			messages(&f, 3, "types", &x.Types)
+		case "players":
+			messages(&f, 4, "players", &x.Players)
 		default:
 			f.skip()
 		}
@@ -3192,6 +3343,7 @@ func (x *QueueClaimReply) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"claim":`, x.Claim)
 	b = putNumber(b, start, `"until":`, x.Until)
 	b = putMessages(b, start, `"tickets":`, x.Tickets)
+	b = putMessages(b, start, `"vacancies":`, x.Vacancies)
 	return append(b, '}')
 }
 
@@ -3205,6 +3357,8 @@ func (x *QueueClaimReply) decodeJSON(d *jx.Decoder) error {
 			number(&f, 1, "until", &x.Until)
 		case "tickets":
 			messages(&f, 2, "tickets", &x.Tickets)
+		case "vacancies":
+			messages(&f, 3, "vacancies", &x.Vacancies)
 		default:
 			f.skip()
 		}
@@ -3224,6 +3378,7 @@ func (x *QueueCommit) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"tickets":`, x.Tickets)
 	b = putString(b, start, `"region":`, x.Region)
 	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putString(b, start, `"room":`, x.Room)
 	return append(b, '}')
 }
 
@@ -3241,6 +3396,8 @@ func (x *QueueCommit) decodeJSON(d *jx.Decoder) error {
 			f.str(3, "region", &x.Region)
 		case "client_id":
 			f.str(4, "client_id", &x.ClientId)
+		case "room":
+			f.str(5, "room", &x.Room)
 		default:
 			f.skip()
 		}
@@ -3257,6 +3414,7 @@ func (x *TicketPick) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putNumber(b, start, `"id":`, x.Id)
 	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"claim":`, x.Claim)
 	return append(b, '}')
 }
 
@@ -3268,6 +3426,8 @@ func (x *TicketPick) decodeJSON(d *jx.Decoder) error {
 			number(&f, 0, "id", &x.Id)
 		case "type":
 			f.str(1, "type", &x.Type)
+		case "claim":
+			number(&f, 2, "claim", &x.Claim)
 		default:
 			f.skip()
 		}

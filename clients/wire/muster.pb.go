@@ -757,6 +757,7 @@ type Command struct {
 	//	*Command_QueueClaim
 	//	*Command_QueueCommit
 	//	*Command_QueueRelease
+	//	*Command_QueueStatus
 	//	*Command_Pin
 	//	*Command_Unpin
 	//	*Command_Pins
@@ -1367,6 +1368,15 @@ func (x *Command) GetQueueRelease() *QueueRelease {
 	return nil
 }
 
+func (x *Command) GetQueueStatus() *QueueStatus {
+	if x != nil {
+		if x, ok := x.Method.(*Command_QueueStatus); ok {
+			return x.QueueStatus
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetPin() *Pin {
 	if x != nil {
 		if x, ok := x.Method.(*Command_Pin); ok {
@@ -1646,6 +1656,10 @@ type Command_QueueRelease struct {
 	QueueRelease *QueueRelease `protobuf:"bytes,70,opt,name=queue_release,json=queue.release,proto3,oneof"`
 }
 
+type Command_QueueStatus struct {
+	QueueStatus *QueueStatus `protobuf:"bytes,125,opt,name=queue_status,json=queue.status,proto3,oneof"`
+}
+
 type Command_Pin struct {
 	Pin *Pin `protobuf:"bytes,71,opt,name=pin,proto3,oneof"`
 }
@@ -1782,6 +1796,8 @@ func (*Command_QueueCommit) isCommand_Method() {}
 
 func (*Command_QueueRelease) isCommand_Method() {}
 
+func (*Command_QueueStatus) isCommand_Method() {}
+
 func (*Command_Pin) isCommand_Method() {}
 
 func (*Command_Unpin) isCommand_Method() {}
@@ -1859,6 +1875,7 @@ type Reply struct {
 	//	*Reply_QueueClaim
 	//	*Reply_QueueCommit
 	//	*Reply_QueueRelease
+	//	*Reply_QueueStatus
 	//	*Reply_Pin
 	//	*Reply_Unpin
 	//	*Reply_Pins
@@ -2487,6 +2504,15 @@ func (x *Reply) GetQueueRelease() *Empty {
 	return nil
 }
 
+func (x *Reply) GetQueueStatus() *PoolStatus {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_QueueStatus); ok {
+			return x.QueueStatus
+		}
+	}
+	return nil
+}
+
 func (x *Reply) GetPin() *Empty {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_Pin); ok {
@@ -2774,6 +2800,10 @@ type Reply_QueueRelease struct {
 	QueueRelease *Empty `protobuf:"bytes,80,opt,name=queue_release,json=queue.release,proto3,oneof"`
 }
 
+type Reply_QueueStatus struct {
+	QueueStatus *PoolStatus `protobuf:"bytes,125,opt,name=queue_status,json=queue.status,proto3,oneof"`
+}
+
 type Reply_Pin struct {
 	Pin *Empty `protobuf:"bytes,81,opt,name=pin,proto3,oneof"`
 }
@@ -2913,6 +2943,8 @@ func (*Reply_QueueClaim) isReply_Body() {}
 func (*Reply_QueueCommit) isReply_Body() {}
 
 func (*Reply_QueueRelease) isReply_Body() {}
+
+func (*Reply_QueueStatus) isReply_Body() {}
 
 func (*Reply_Pin) isReply_Body() {}
 
@@ -7128,7 +7160,15 @@ type Ticket struct {
 	// The ticket's matchmaking attributes. Returned only by `queue.claim`.
 	Attributes string `protobuf:"bytes,12,opt,name=attributes,proto3" json:"attributes,omitempty"`
 	// The ticket's latency to each region, in milliseconds. Returned only by `queue.claim`.
-	Regions       string `protobuf:"bytes,13,opt,name=regions,proto3" json:"regions,omitempty"`
+	Regions string `protobuf:"bytes,13,opt,name=regions,proto3" json:"regions,omitempty"`
+	// Each user on the ticket, with their own attributes. Returned only by `queue.claim`.
+	Members []*TicketMember `protobuf:"bytes,85,rep,name=members,proto3" json:"members,omitempty"`
+	// Why the built-in matcher cannot match this ticket before it expires: `ping` (the latency to every region is too
+	// high), `party` (the party is larger than a team) or `pool` (the pool is no longer configured). Absent otherwise.
+	Unmatchable string `protobuf:"bytes,86,opt,name=unmatchable,proto3" json:"unmatchable,omitempty"`
+	// The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned
+	// only by `queue.claim`.
+	Avoid         []uint64 `protobuf:"varint,87,rep,packed,name=avoid,proto3" json:"avoid,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7254,6 +7294,302 @@ func (x *Ticket) GetRegions() string {
 	return ""
 }
 
+func (x *Ticket) GetMembers() []*TicketMember {
+	if x != nil {
+		return x.Members
+	}
+	return nil
+}
+
+func (x *Ticket) GetUnmatchable() string {
+	if x != nil {
+		return x.Unmatchable
+	}
+	return ""
+}
+
+func (x *Ticket) GetAvoid() []uint64 {
+	if x != nil {
+		return x.Avoid
+	}
+	return nil
+}
+
+// TicketMember is one user on a ticket.
+type TicketMember struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The user ID.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The user's matchmaking attributes. For a member of a party, these are the attributes in their token.
+	Attributes    string `protobuf:"bytes,2,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TicketMember) Reset() {
+	*x = TicketMember{}
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TicketMember) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TicketMember) ProtoMessage() {}
+
+func (x *TicketMember) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TicketMember.ProtoReflect.Descriptor instead.
+func (*TicketMember) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+}
+
+func (x *TicketMember) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *TicketMember) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+// QueueStatus returns the length of a pool's queue and the expected wait.
+type QueueStatus struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of a matchmaking pool that is configured on the server.
+	Pool          string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueStatus) Reset() {
+	*x = QueueStatus{}
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueStatus) ProtoMessage() {}
+
+func (x *QueueStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueStatus.ProtoReflect.Descriptor instead.
+func (*QueueStatus) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+}
+
+func (x *QueueStatus) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+// PoolStatus describes the queue of a matchmaking pool.
+type PoolStatus struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the pool.
+	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	// The number of tickets that are waiting for a match.
+	Tickets uint32 `protobuf:"varint,2,opt,name=tickets,proto3" json:"tickets,omitempty"`
+	// The number of players on those tickets.
+	Players uint32 `protobuf:"varint,3,opt,name=players,proto3" json:"players,omitempty"`
+	// How long a new ticket can expect to wait, in milliseconds, estimated from recent matches. Absent if the pool has
+	// had no match in the last 10 minutes.
+	WaitMs *uint64 `protobuf:"varint,4,opt,name=wait_ms,json=waitMs,proto3,oneof" json:"wait_ms,omitempty"`
+	// How long the oldest waiting ticket has waited, in milliseconds.
+	OldestMs uint64 `protobuf:"varint,5,opt,name=oldest_ms,json=oldestMs,proto3" json:"oldest_ms,omitempty"`
+	// The number of lobbies that are waiting for backfill from this pool.
+	Vacancies     uint32 `protobuf:"varint,6,opt,name=vacancies,proto3" json:"vacancies,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PoolStatus) Reset() {
+	*x = PoolStatus{}
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PoolStatus) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PoolStatus) ProtoMessage() {}
+
+func (x *PoolStatus) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PoolStatus.ProtoReflect.Descriptor instead.
+func (*PoolStatus) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *PoolStatus) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *PoolStatus) GetTickets() uint32 {
+	if x != nil {
+		return x.Tickets
+	}
+	return 0
+}
+
+func (x *PoolStatus) GetPlayers() uint32 {
+	if x != nil {
+		return x.Players
+	}
+	return 0
+}
+
+func (x *PoolStatus) GetWaitMs() uint64 {
+	if x != nil && x.WaitMs != nil {
+		return *x.WaitMs
+	}
+	return 0
+}
+
+func (x *PoolStatus) GetOldestMs() uint64 {
+	if x != nil {
+		return x.OldestMs
+	}
+	return 0
+}
+
+func (x *PoolStatus) GetVacancies() uint32 {
+	if x != nil {
+		return x.Vacancies
+	}
+	return 0
+}
+
+// Vacancy is a match's lobby that is waiting for backfill.
+type Vacancy struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID of the lobby.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The region of the match.
+	Region string `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
+	// The number of players that the lobby accepts.
+	Free uint32 `protobuf:"varint,3,opt,name=free,proto3" json:"free,omitempty"`
+	// The free seats of each seat type.
+	Types []*FreeSeats `protobuf:"bytes,4,rep,name=types,proto3" json:"types,omitempty"`
+	// The players who have a seat, each with the attributes of their ticket that the pool's rules use.
+	Players       []*TicketMember `protobuf:"bytes,5,rep,name=players,proto3" json:"players,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Vacancy) Reset() {
+	*x = Vacancy{}
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Vacancy) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Vacancy) ProtoMessage() {}
+
+func (x *Vacancy) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Vacancy.ProtoReflect.Descriptor instead.
+func (*Vacancy) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *Vacancy) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Vacancy) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *Vacancy) GetFree() uint32 {
+	if x != nil {
+		return x.Free
+	}
+	return 0
+}
+
+func (x *Vacancy) GetTypes() []*FreeSeats {
+	if x != nil {
+		return x.Types
+	}
+	return nil
+}
+
+func (x *Vacancy) GetPlayers() []*TicketMember {
+	if x != nil {
+		return x.Players
+	}
+	return nil
+}
+
 // QueueClaim leases the oldest tickets of a pool to your own matchmaker for 60 seconds. Only your backend can call it.
 type QueueClaim struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7270,7 +7606,7 @@ type QueueClaim struct {
 
 func (x *QueueClaim) Reset() {
 	*x = QueueClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7282,7 +7618,7 @@ func (x *QueueClaim) String() string {
 func (*QueueClaim) ProtoMessage() {}
 
 func (x *QueueClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7295,7 +7631,7 @@ func (x *QueueClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaim.ProtoReflect.Descriptor instead.
 func (*QueueClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *QueueClaim) GetPool() string {
@@ -7327,14 +7663,16 @@ type QueueClaimReply struct {
 	// When the lease expires, in Unix milliseconds.
 	Until uint64 `protobuf:"varint,2,opt,name=until,proto3" json:"until,omitempty"`
 	// The leased tickets.
-	Tickets       []*Ticket `protobuf:"bytes,3,rep,name=tickets,proto3" json:"tickets,omitempty"`
+	Tickets []*Ticket `protobuf:"bytes,3,rep,name=tickets,proto3" json:"tickets,omitempty"`
+	// Up to 100 lobbies that are waiting for backfill, longest wait first. They are not leased.
+	Vacancies     []*Vacancy `protobuf:"bytes,4,rep,name=vacancies,proto3" json:"vacancies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueueClaimReply) Reset() {
 	*x = QueueClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7346,7 +7684,7 @@ func (x *QueueClaimReply) String() string {
 func (*QueueClaimReply) ProtoMessage() {}
 
 func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7359,7 +7697,7 @@ func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaimReply.ProtoReflect.Descriptor instead.
 func (*QueueClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *QueueClaimReply) GetClaim() uint64 {
@@ -7383,6 +7721,13 @@ func (x *QueueClaimReply) GetTickets() []*Ticket {
 	return nil
 }
 
+func (x *QueueClaimReply) GetVacancies() []*Vacancy {
+	if x != nil {
+		return x.Vacancies
+	}
+	return nil
+}
+
 // QueueCommit creates one match from some of the tickets leased with `queue.claim`. Only your backend can call it.
 type QueueCommit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7395,14 +7740,16 @@ type QueueCommit struct {
 	// The region of the match, if any. It must be one of the pool's regions.
 	Region string `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
 	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
-	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	ClientId string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's.
+	Room          string `protobuf:"bytes,6,opt,name=room,proto3" json:"room,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *QueueCommit) Reset() {
 	*x = QueueCommit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7414,7 +7761,7 @@ func (x *QueueCommit) String() string {
 func (*QueueCommit) ProtoMessage() {}
 
 func (x *QueueCommit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7427,7 +7774,7 @@ func (x *QueueCommit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommit.ProtoReflect.Descriptor instead.
 func (*QueueCommit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *QueueCommit) GetPool() string {
@@ -7465,20 +7812,29 @@ func (x *QueueCommit) GetClientId() string {
 	return ""
 }
 
+func (x *QueueCommit) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
 // TicketPick assigns a ticket to a match.
 type TicketPick struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ticket ID.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// The seat type (team) for the ticket's users.
-	Type          string `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	Type string `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	// The lease that holds this ticket, if it differs from the commit's `claim`. One match can combine any leases.
+	Claim         uint64 `protobuf:"varint,3,opt,name=claim,proto3" json:"claim,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TicketPick) Reset() {
 	*x = TicketPick{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7490,7 +7846,7 @@ func (x *TicketPick) String() string {
 func (*TicketPick) ProtoMessage() {}
 
 func (x *TicketPick) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7503,7 +7859,7 @@ func (x *TicketPick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketPick.ProtoReflect.Descriptor instead.
 func (*TicketPick) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *TicketPick) GetId() uint64 {
@@ -7520,6 +7876,13 @@ func (x *TicketPick) GetType() string {
 	return ""
 }
 
+func (x *TicketPick) GetClaim() uint64 {
+	if x != nil {
+		return x.Claim
+	}
+	return 0
+}
+
 // QueueCommitReply identifies the lobby of a new match.
 type QueueCommitReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7531,7 +7894,7 @@ type QueueCommitReply struct {
 
 func (x *QueueCommitReply) Reset() {
 	*x = QueueCommitReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7543,7 +7906,7 @@ func (x *QueueCommitReply) String() string {
 func (*QueueCommitReply) ProtoMessage() {}
 
 func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7556,7 +7919,7 @@ func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommitReply.ProtoReflect.Descriptor instead.
 func (*QueueCommitReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *QueueCommitReply) GetRoom() string {
@@ -7581,7 +7944,7 @@ type QueueRelease struct {
 
 func (x *QueueRelease) Reset() {
 	*x = QueueRelease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7593,7 +7956,7 @@ func (x *QueueRelease) String() string {
 func (*QueueRelease) ProtoMessage() {}
 
 func (x *QueueRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7606,7 +7969,7 @@ func (x *QueueRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRelease.ProtoReflect.Descriptor instead.
 func (*QueueRelease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *QueueRelease) GetPool() string {
@@ -7671,7 +8034,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7683,7 +8046,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7696,7 +8059,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -7802,7 +8165,7 @@ type QuickJoin struct {
 
 func (x *QuickJoin) Reset() {
 	*x = QuickJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7814,7 +8177,7 @@ func (x *QuickJoin) String() string {
 func (*QuickJoin) ProtoMessage() {}
 
 func (x *QuickJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7827,7 +8190,7 @@ func (x *QuickJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
 func (*QuickJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *QuickJoin) GetKind() string {
@@ -7871,7 +8234,7 @@ type NewLobby struct {
 
 func (x *NewLobby) Reset() {
 	*x = NewLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7883,7 +8246,7 @@ func (x *NewLobby) String() string {
 func (*NewLobby) ProtoMessage() {}
 
 func (x *NewLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7896,7 +8259,7 @@ func (x *NewLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
 func (*NewLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *NewLobby) GetSettings() *RoomSettings {
@@ -7946,7 +8309,7 @@ type LobbyList struct {
 
 func (x *LobbyList) Reset() {
 	*x = LobbyList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7958,7 +8321,7 @@ func (x *LobbyList) String() string {
 func (*LobbyList) ProtoMessage() {}
 
 func (x *LobbyList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7971,7 +8334,7 @@ func (x *LobbyList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
 func (*LobbyList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *LobbyList) GetKind() string {
@@ -8061,7 +8424,7 @@ type LobbyFilter struct {
 
 func (x *LobbyFilter) Reset() {
 	*x = LobbyFilter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8073,7 +8436,7 @@ func (x *LobbyFilter) String() string {
 func (*LobbyFilter) ProtoMessage() {}
 
 func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8086,7 +8449,7 @@ func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
 func (*LobbyFilter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *LobbyFilter) GetKey() string {
@@ -8127,7 +8490,7 @@ type LobbyPage struct {
 
 func (x *LobbyPage) Reset() {
 	*x = LobbyPage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8139,7 +8502,7 @@ func (x *LobbyPage) String() string {
 func (*LobbyPage) ProtoMessage() {}
 
 func (x *LobbyPage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8152,7 +8515,7 @@ func (x *LobbyPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
 func (*LobbyPage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LobbyPage) GetLobbies() []*ListedLobby {
@@ -8216,7 +8579,7 @@ type ListedLobby struct {
 
 func (x *ListedLobby) Reset() {
 	*x = ListedLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8228,7 +8591,7 @@ func (x *ListedLobby) String() string {
 func (*ListedLobby) ProtoMessage() {}
 
 func (x *ListedLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8241,7 +8604,7 @@ func (x *ListedLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
 func (*ListedLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ListedLobby) GetRoom() string {
@@ -8341,7 +8704,7 @@ type FreeSeats struct {
 
 func (x *FreeSeats) Reset() {
 	*x = FreeSeats{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8353,7 +8716,7 @@ func (x *FreeSeats) String() string {
 func (*FreeSeats) ProtoMessage() {}
 
 func (x *FreeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8366,7 +8729,7 @@ func (x *FreeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
 func (*FreeSeats) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *FreeSeats) GetType() string {
@@ -8399,7 +8762,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8411,7 +8774,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8424,7 +8787,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -8463,7 +8826,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8475,7 +8838,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8488,7 +8851,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -8546,7 +8909,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8558,7 +8921,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8571,7 +8934,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -8639,7 +9002,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8651,7 +9014,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8664,7 +9027,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -8707,7 +9070,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8719,7 +9082,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8732,7 +9095,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -8783,7 +9146,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8795,7 +9158,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8808,7 +9171,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -8872,7 +9235,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8884,7 +9247,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8897,7 +9260,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -8961,7 +9324,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8973,7 +9336,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8986,7 +9349,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -9022,7 +9385,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9034,7 +9397,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9047,7 +9410,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -9128,7 +9491,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9140,7 +9503,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9153,7 +9516,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -9206,7 +9569,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9218,7 +9581,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9231,7 +9594,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -9267,7 +9630,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9279,7 +9642,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9292,7 +9655,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -9343,7 +9706,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9355,7 +9718,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9368,7 +9731,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -9408,7 +9771,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9420,7 +9783,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9433,7 +9796,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -9521,7 +9884,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9533,7 +9896,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9546,7 +9909,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Send) GetRoom() string {
@@ -9637,7 +10000,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9649,7 +10012,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9662,7 +10025,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -9716,7 +10079,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9728,7 +10091,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9741,7 +10104,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Edit) GetRoom() string {
@@ -9804,7 +10167,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9816,7 +10179,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9829,7 +10192,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Delete) GetRoom() string {
@@ -9882,7 +10245,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9894,7 +10257,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9907,7 +10270,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *React) GetRoom() string {
@@ -9967,7 +10330,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9979,7 +10342,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9992,7 +10355,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -10032,7 +10395,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10044,7 +10407,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10057,7 +10420,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Reaction) GetKey() string {
@@ -10100,7 +10463,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10112,7 +10475,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10125,7 +10488,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Pin) GetRoom() string {
@@ -10174,7 +10537,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10186,7 +10549,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10199,7 +10562,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -10245,7 +10608,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10257,7 +10620,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10270,7 +10633,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Pins) GetRoom() string {
@@ -10307,7 +10670,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10319,7 +10682,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10332,7 +10695,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -10365,7 +10728,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10377,7 +10740,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10390,7 +10753,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -10427,7 +10790,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10439,7 +10802,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10452,7 +10815,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -10485,7 +10848,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10497,7 +10860,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10510,7 +10873,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -10559,7 +10922,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10571,7 +10934,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10584,7 +10947,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Append) GetRoom() string {
@@ -10647,7 +11010,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10659,7 +11022,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10672,7 +11035,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -10700,7 +11063,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10712,7 +11075,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10725,7 +11088,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -10778,7 +11141,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10790,7 +11153,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10803,7 +11166,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -10859,7 +11222,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10871,7 +11234,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10884,7 +11247,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -10907,7 +11270,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10919,7 +11282,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10932,7 +11295,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -10970,7 +11333,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10982,7 +11345,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10995,7 +11358,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Cast) GetRoom() string {
@@ -11053,7 +11416,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11065,7 +11428,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11078,7 +11441,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -11143,7 +11506,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11155,7 +11518,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11168,7 +11531,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *History) GetRoom() string {
@@ -11233,7 +11596,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11245,7 +11608,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11258,7 +11621,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -11286,7 +11649,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11298,7 +11661,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11311,7 +11674,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -11334,7 +11697,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11346,7 +11709,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11359,7 +11722,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -11393,7 +11756,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11405,7 +11768,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11418,7 +11781,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Read) GetRoom() string {
@@ -11463,7 +11826,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11475,7 +11838,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11488,7 +11851,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -11518,7 +11881,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11530,7 +11893,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11543,7 +11906,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -11602,7 +11965,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11614,7 +11977,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11627,7 +11990,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -11743,7 +12106,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11755,7 +12118,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11768,7 +12131,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -11814,7 +12177,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11826,7 +12189,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11839,7 +12202,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -11916,7 +12279,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11928,7 +12291,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11941,7 +12304,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -12090,7 +12453,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12102,7 +12465,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12115,7 +12478,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -12313,7 +12676,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12325,7 +12688,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12338,7 +12701,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -12375,7 +12738,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12387,7 +12750,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12400,7 +12763,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -12457,7 +12820,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12469,7 +12832,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12482,7 +12845,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Contact) GetUser() string {
@@ -12517,7 +12880,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12529,7 +12892,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12542,7 +12905,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -12565,7 +12928,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12577,7 +12940,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12590,7 +12953,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -12620,7 +12983,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12632,7 +12995,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12645,7 +13008,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -12685,7 +13048,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12697,7 +13060,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12710,7 +13073,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -12772,7 +13135,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12784,7 +13147,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12797,7 +13160,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Block) GetAdd() []string {
@@ -12850,7 +13213,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12862,7 +13225,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12875,7 +13238,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Publish) GetUser() string {
@@ -12940,7 +13303,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12952,7 +13315,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12965,7 +13328,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -13003,7 +13366,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13015,7 +13378,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13028,7 +13391,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -13072,7 +13435,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13084,7 +13447,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13097,7 +13460,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -13137,7 +13500,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13149,7 +13512,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13162,7 +13525,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -13218,7 +13581,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13230,7 +13593,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13243,7 +13606,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Device) GetProvider() string {
@@ -13284,7 +13647,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13296,7 +13659,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13309,7 +13672,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -13323,7 +13686,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13335,7 +13698,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13348,7 +13711,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -13379,7 +13742,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13391,7 +13754,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13404,7 +13767,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -13458,7 +13821,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13470,7 +13833,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13483,7 +13846,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -13535,7 +13898,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13547,7 +13910,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13560,7 +13923,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -13644,7 +14007,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13656,7 +14019,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13669,7 +14032,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Occupant) GetUser() string {
@@ -13713,7 +14076,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13725,7 +14088,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13738,7 +14101,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -13793,7 +14156,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13805,7 +14168,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13818,7 +14181,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Presence) GetUser() string {
@@ -13936,7 +14299,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13948,7 +14311,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13961,7 +14324,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -14011,7 +14374,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14023,7 +14386,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14036,7 +14399,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -14103,7 +14466,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14115,7 +14478,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14128,7 +14491,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -14200,7 +14563,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14212,7 +14575,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14225,7 +14588,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -14258,7 +14621,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14270,7 +14633,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14283,7 +14646,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -14324,7 +14687,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14336,7 +14699,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14349,7 +14712,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -14391,7 +14754,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14403,7 +14766,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14416,7 +14779,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -14474,7 +14837,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14486,7 +14849,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14499,7 +14862,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -14765,7 +15128,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\x82f\n" +
+	"\x04NONE\x10\x02\"\x9dg\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12:\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\n" +
@@ -14918,14 +15281,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\xb4\x01\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18\xa3\x01\n" +
 	"\fcommit-match\x12\x1cPOST /v1/pools/{pool}/commit\x1a\"Create a match from leased tickets\"QRepeating the request while the players are still joining returns the same lobby.H\x00R\fqueue.commit\x12\xab\x01\n" +
 	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseBj\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18Z\n" +
-	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseH\x00R\rqueue.release\x12\xba\x01\n" +
+	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseH\x00R\rqueue.release\x12\x98\x01\n" +
+	"\fqueue_status\x18} \x01(\v2\x16.muster.v1.QueueStatusBZ\x9a\xb5\x18\b\b\x06\x10\x02\x18\x00 \x01\xa2\xb5\x18J\n" +
+	"\vpool-status\x12\x14GET /v1/pools/{pool}\x1a%Get a pool's length and expected waitH\x00R\fqueue.status\x12\xba\x01\n" +
 	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\x95\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x84\x01\n" +
 	"\vpin-message\x12+POST /v1/rooms/{room}/messages/{offset}/pin\x1a\rPin a message\"9Pinning a message that is already pinned changes nothing.H\x00R\x03pin\x12\xc4\x01\n" +
 	"\x05unpin\x18H \x01(\v2\x10.muster.v1.UnpinB\x99\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.H\x00R\x05unpin\x12\xc7\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\x9f\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8e\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.H\x00R\x04pinsB\b\n" +
-	"\x06method\"\xbc\x1b\n" +
+	"\x06method\"\xf9\x1b\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -15005,7 +15370,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vqueue_leave\x18M \x01(\v2\x10.muster.v1.EmptyH\x00R\vqueue.leave\x12>\n" +
 	"\vqueue_claim\x18N \x01(\v2\x1a.muster.v1.QueueClaimReplyH\x00R\vqueue.claim\x12A\n" +
 	"\fqueue_commit\x18O \x01(\v2\x1b.muster.v1.QueueCommitReplyH\x00R\fqueue.commit\x128\n" +
-	"\rqueue_release\x18P \x01(\v2\x10.muster.v1.EmptyH\x00R\rqueue.release\x12$\n" +
+	"\rqueue_release\x18P \x01(\v2\x10.muster.v1.EmptyH\x00R\rqueue.release\x12;\n" +
+	"\fqueue_status\x18} \x01(\v2\x15.muster.v1.PoolStatusH\x00R\fqueue.status\x12$\n" +
 	"\x03pin\x18Q \x01(\v2\x10.muster.v1.EmptyH\x00R\x03pin\x12(\n" +
 	"\x05unpin\x18R \x01(\v2\x10.muster.v1.EmptyH\x00R\x05unpin\x12*\n" +
 	"\x04pins\x18S \x01(\v2\x14.muster.v1.PinsReplyH\x00R\x04pinsB\x06\n" +
@@ -15371,7 +15737,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"QueueLeave\x12\x18\n" +
 	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\xdc\x02\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\xc7\x03\n" +
 	"\x06Ticket\x12\x14\n" +
 	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\x12\x18\n" +
 	"\x04pool\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1a\n" +
@@ -15388,26 +15754,55 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\n" +
 	"attributes\x12\x1e\n" +
-	"\aregions\x18\r \x01(\tB\x04\x88\xb5\x18\x01R\aregions\"Y\n" +
+	"\aregions\x18\r \x01(\tB\x04\x88\xb5\x18\x01R\aregions\x121\n" +
+	"\amembers\x18U \x03(\v2\x17.muster.v1.TicketMemberR\amembers\x12 \n" +
+	"\vunmatchable\x18V \x01(\tR\vunmatchable\x12\x14\n" +
+	"\x05avoid\x18W \x03(\x04R\x05avoid\"N\n" +
+	"\fTicketMember\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12$\n" +
+	"\n" +
+	"attributes\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\n" +
+	"attributes\"'\n" +
+	"\vQueueStatus\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\"\xbf\x01\n" +
+	"\n" +
+	"PoolStatus\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x18\n" +
+	"\atickets\x18\x02 \x01(\rR\atickets\x12\x18\n" +
+	"\aplayers\x18\x03 \x01(\rR\aplayers\x12\x1c\n" +
+	"\await_ms\x18\x04 \x01(\x04H\x00R\x06waitMs\x88\x01\x01\x12\x1b\n" +
+	"\toldest_ms\x18\x05 \x01(\x04R\boldestMs\x12\x1c\n" +
+	"\tvacancies\x18\x06 \x01(\rR\tvacanciesB\n" +
+	"\n" +
+	"\b_wait_ms\"\xb4\x01\n" +
+	"\aVacancy\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x16\n" +
+	"\x06region\x18\x02 \x01(\tR\x06region\x12\x18\n" +
+	"\x04free\x18\x03 \x01(\rB\x04\xa8\xb5\x18\x01R\x04free\x12*\n" +
+	"\x05types\x18\x04 \x03(\v2\x14.muster.v1.FreeSeatsR\x05types\x121\n" +
+	"\aplayers\x18\x05 \x03(\v2\x17.muster.v1.TicketMemberR\aplayers\"Y\n" +
 	"\n" +
 	"QueueClaim\x12\x18\n" +
 	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x1b\n" +
-	"\tclient_id\x18\x03 \x01(\tR\bclientId\"j\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"\x9c\x01\n" +
 	"\x0fQueueClaimReply\x12\x14\n" +
 	"\x05claim\x18\x01 \x01(\x04R\x05claim\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x04R\x05until\x12+\n" +
-	"\atickets\x18\x03 \x03(\v2\x11.muster.v1.TicketR\atickets\"\xaf\x01\n" +
+	"\atickets\x18\x03 \x03(\v2\x11.muster.v1.TicketR\atickets\x120\n" +
+	"\tvacancies\x18\x04 \x03(\v2\x12.muster.v1.VacancyR\tvacancies\"\xc3\x01\n" +
 	"\vQueueCommit\x12\x18\n" +
 	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1a\n" +
 	"\x05claim\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x05claim\x125\n" +
 	"\atickets\x18\x03 \x03(\v2\x15.muster.v1.TicketPickB\x04\xa8\xb5\x18\x01R\atickets\x12\x16\n" +
 	"\x06region\x18\x04 \x01(\tR\x06region\x12\x1b\n" +
-	"\tclient_id\x18\x05 \x01(\tR\bclientId\"6\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
+	"\x04room\x18\x06 \x01(\tR\x04room\"L\n" +
 	"\n" +
 	"TicketPick\x12\x14\n" +
 	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\tR\x04type\",\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\x12\x14\n" +
+	"\x05claim\x18\x03 \x01(\x04R\x05claim\",\n" +
 	"\x10QueueCommitReply\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"a\n" +
 	"\fQueueRelease\x12\x18\n" +
@@ -16003,7 +16398,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 146)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 150)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -16067,99 +16462,103 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*QueueJoin)(nil),                 // 59: muster.v1.QueueJoin
 	(*QueueLeave)(nil),                // 60: muster.v1.QueueLeave
 	(*Ticket)(nil),                    // 61: muster.v1.Ticket
-	(*QueueClaim)(nil),                // 62: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 63: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 64: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 65: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 66: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 67: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 68: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 69: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 70: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 71: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 72: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 73: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 74: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 75: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 76: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 77: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 78: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 79: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 80: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 81: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 82: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 83: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 84: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 85: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 86: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 87: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 88: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 89: muster.v1.RoomMember
-	(*Send)(nil),                      // 90: muster.v1.Send
-	(*SendReply)(nil),                 // 91: muster.v1.SendReply
-	(*Edit)(nil),                      // 92: muster.v1.Edit
-	(*Delete)(nil),                    // 93: muster.v1.Delete
-	(*React)(nil),                     // 94: muster.v1.React
-	(*Reacted)(nil),                   // 95: muster.v1.Reacted
-	(*Reaction)(nil),                  // 96: muster.v1.Reaction
-	(*Pin)(nil),                       // 97: muster.v1.Pin
-	(*Unpin)(nil),                     // 98: muster.v1.Unpin
-	(*Pins)(nil),                      // 99: muster.v1.Pins
-	(*PinsReply)(nil),                 // 100: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 101: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 102: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 103: muster.v1.Ticks
-	(*Append)(nil),                    // 104: muster.v1.Append
-	(*AppendReply)(nil),               // 105: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 106: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 107: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 108: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 109: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 110: muster.v1.Cast
-	(*CastPush)(nil),                  // 111: muster.v1.CastPush
-	(*History)(nil),                   // 112: muster.v1.History
-	(*Histories)(nil),                 // 113: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 114: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 115: muster.v1.RoomOffset
-	(*Read)(nil),                      // 116: muster.v1.Read
-	(*Conversations)(nil),             // 117: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 118: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 119: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 120: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 121: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 122: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 123: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 124: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 125: muster.v1.MemberChange
-	(*Contact)(nil),                   // 126: muster.v1.Contact
-	(*ContactReply)(nil),              // 127: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 128: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 129: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 130: muster.v1.ContactRow
-	(*Block)(nil),                     // 131: muster.v1.Block
-	(*Publish)(nil),                   // 132: muster.v1.Publish
-	(*PublishReply)(nil),              // 133: muster.v1.PublishReply
-	(*Ack)(nil),                       // 134: muster.v1.Ack
-	(*RoomAck)(nil),                   // 135: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 136: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 137: muster.v1.Device
-	(*WebpushKey)(nil),                // 138: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 139: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 140: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 141: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 142: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 143: muster.v1.Occupant
-	(*DeviceState)(nil),               // 144: muster.v1.DeviceState
-	(*Presence)(nil),                  // 145: muster.v1.Presence
-	(*Self)(nil),                      // 146: muster.v1.Self
-	(*TypingPush)(nil),                // 147: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 148: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 149: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 150: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 151: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 152: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 153: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 154: google.protobuf.FieldOptions
+	(*TicketMember)(nil),              // 62: muster.v1.TicketMember
+	(*QueueStatus)(nil),               // 63: muster.v1.QueueStatus
+	(*PoolStatus)(nil),                // 64: muster.v1.PoolStatus
+	(*Vacancy)(nil),                   // 65: muster.v1.Vacancy
+	(*QueueClaim)(nil),                // 66: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 67: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 68: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 69: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 70: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 71: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 72: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 73: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 74: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 75: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 76: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 77: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 78: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 79: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 80: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 81: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 82: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 83: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 84: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 85: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 86: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 87: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 88: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 89: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 90: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 91: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 92: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 93: muster.v1.RoomMember
+	(*Send)(nil),                      // 94: muster.v1.Send
+	(*SendReply)(nil),                 // 95: muster.v1.SendReply
+	(*Edit)(nil),                      // 96: muster.v1.Edit
+	(*Delete)(nil),                    // 97: muster.v1.Delete
+	(*React)(nil),                     // 98: muster.v1.React
+	(*Reacted)(nil),                   // 99: muster.v1.Reacted
+	(*Reaction)(nil),                  // 100: muster.v1.Reaction
+	(*Pin)(nil),                       // 101: muster.v1.Pin
+	(*Unpin)(nil),                     // 102: muster.v1.Unpin
+	(*Pins)(nil),                      // 103: muster.v1.Pins
+	(*PinsReply)(nil),                 // 104: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 105: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 106: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 107: muster.v1.Ticks
+	(*Append)(nil),                    // 108: muster.v1.Append
+	(*AppendReply)(nil),               // 109: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 110: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 111: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 112: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 113: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 114: muster.v1.Cast
+	(*CastPush)(nil),                  // 115: muster.v1.CastPush
+	(*History)(nil),                   // 116: muster.v1.History
+	(*Histories)(nil),                 // 117: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 118: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 119: muster.v1.RoomOffset
+	(*Read)(nil),                      // 120: muster.v1.Read
+	(*Conversations)(nil),             // 121: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 122: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 123: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 124: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 125: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 126: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 127: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 128: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 129: muster.v1.MemberChange
+	(*Contact)(nil),                   // 130: muster.v1.Contact
+	(*ContactReply)(nil),              // 131: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 132: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 133: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 134: muster.v1.ContactRow
+	(*Block)(nil),                     // 135: muster.v1.Block
+	(*Publish)(nil),                   // 136: muster.v1.Publish
+	(*PublishReply)(nil),              // 137: muster.v1.PublishReply
+	(*Ack)(nil),                       // 138: muster.v1.Ack
+	(*RoomAck)(nil),                   // 139: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 140: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 141: muster.v1.Device
+	(*WebpushKey)(nil),                // 142: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 143: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 144: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 145: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 146: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 147: muster.v1.Occupant
+	(*DeviceState)(nil),               // 148: muster.v1.DeviceState
+	(*Presence)(nil),                  // 149: muster.v1.Presence
+	(*Self)(nil),                      // 150: muster.v1.Self
+	(*TypingPush)(nil),                // 151: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 152: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 153: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 154: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 155: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 156: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 157: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 158: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -16182,244 +16581,250 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	126, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	128, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	131, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	132, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	134, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	136, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	137, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	130, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	132, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	135, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	136, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	138, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	140, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	141, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
 	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	90,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
-	112, // 30: muster.v1.Command.history:type_name -> muster.v1.History
-	68,  // 31: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	76,  // 32: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	77,  // 33: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	78,  // 34: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	87,  // 35: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	116, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
-	117, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	121, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	94,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
+	116, // 30: muster.v1.Command.history:type_name -> muster.v1.History
+	72,  // 31: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	80,  // 32: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	81,  // 33: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	82,  // 34: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	91,  // 35: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	120, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
+	121, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	125, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	44,  // 39: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	86,  // 40: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	92,  // 41: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	93,  // 42: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	110, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	113, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	94,  // 45: muster.v1.Command.react:type_name -> muster.v1.React
-	101, // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	104, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
-	107, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	85,  // 49: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	79,  // 50: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	80,  // 51: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	81,  // 52: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	82,  // 53: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	83,  // 54: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	90,  // 40: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	96,  // 41: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	97,  // 42: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	114, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	117, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	98,  // 45: muster.v1.Command.react:type_name -> muster.v1.React
+	105, // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	108, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
+	111, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	89,  // 49: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	83,  // 50: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	84,  // 51: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	85,  // 52: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	86,  // 53: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	87,  // 54: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
 	49,  // 55: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
 	51,  // 56: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
 	52,  // 57: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	138, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	71,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	142, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	75,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
 	56,  // 60: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
 	59,  // 61: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
 	60,  // 62: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	62,  // 63: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	64,  // 64: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	67,  // 65: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	97,  // 66: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	98,  // 67: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	99,  // 68: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	13,  // 69: muster.v1.Reply.error:type_name -> muster.v1.Error
-	16,  // 70: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	18,  // 71: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	12,  // 72: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	21,  // 73: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	23,  // 74: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	25,  // 75: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	12,  // 76: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	12,  // 77: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	12,  // 78: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	12,  // 79: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	12,  // 80: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	12,  // 81: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	12,  // 82: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	36,  // 83: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	12,  // 84: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	39,  // 85: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	127, // 86: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	129, // 87: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	12,  // 88: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	133, // 89: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	12,  // 90: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	12,  // 91: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	12,  // 92: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	153, // 93: muster.v1.Reply.push:type_name -> muster.v1.Push
-	42,  // 94: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	42,  // 95: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	91,  // 96: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	122, // 97: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	42,  // 98: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	12,  // 99: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	42,  // 100: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	42,  // 101: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	88,  // 102: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	119, // 103: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	118, // 104: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	12,  // 105: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	42,  // 106: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	12,  // 107: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	91,  // 108: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	91,  // 109: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	12,  // 110: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	114, // 111: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	95,  // 112: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	102, // 113: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	105, // 114: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	108, // 115: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	12,  // 116: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	42,  // 117: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	42,  // 118: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	42,  // 119: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	42,  // 120: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	84,  // 121: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	12,  // 122: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	42,  // 123: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	12,  // 124: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	139, // 125: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	73,  // 126: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	57,  // 127: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	61,  // 128: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	12,  // 129: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	63,  // 130: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	66,  // 131: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	12,  // 132: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	12,  // 133: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	12,  // 134: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	100, // 135: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	74,  // 136: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 137: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	35,  // 138: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	15,  // 139: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	145, // 140: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	36,  // 141: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	146, // 142: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	140, // 143: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	118, // 144: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	145, // 145: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	145, // 146: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	31,  // 147: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	31,  // 148: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	31,  // 149: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	31,  // 150: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	31,  // 151: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	31,  // 152: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	31,  // 153: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	33,  // 154: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	31,  // 155: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	143, // 156: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	13,  // 157: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	143, // 158: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	45,  // 159: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	43,  // 160: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	48,  // 161: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	45,  // 162: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	43,  // 163: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	53,  // 164: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	45,  // 165: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	43,  // 166: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	46,  // 167: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	47,  // 168: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	50,  // 169: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	48,  // 170: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	54,  // 171: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	55,  // 172: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	58,  // 173: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	61,  // 174: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	61,  // 175: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	65,  // 176: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 177: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	69,  // 178: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	71,  // 179: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	72,  // 180: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	70,  // 181: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 182: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 183: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	72,  // 184: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	74,  // 185: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	75,  // 186: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	89,  // 187: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	96,  // 188: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	123, // 189: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	109, // 190: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	90,  // 191: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	115, // 192: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	122, // 193: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	119, // 194: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	123, // 195: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	120, // 196: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	103, // 197: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	123, // 198: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 199: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	103, // 200: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	125, // 201: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	124, // 202: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	96,  // 203: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	95,  // 204: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 205: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	45,  // 206: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 207: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 208: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	130, // 209: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	130, // 210: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	135, // 211: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	142, // 212: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	141, // 213: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 214: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 215: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 216: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 217: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 218: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	144, // 219: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 220: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	145, // 221: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 222: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 223: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	143, // 224: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	143, // 225: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	149, // 226: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 227: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	145, // 228: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	146, // 229: muster.v1.Push.self:type_name -> muster.v1.Self
-	147, // 230: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	148, // 231: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	150, // 232: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	151, // 233: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	152, // 234: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	140, // 235: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	130, // 236: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	123, // 237: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	119, // 238: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	111, // 239: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	103, // 240: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	95,  // 241: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	106, // 242: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	73,  // 243: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	61,  // 244: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	154, // 245: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	154, // 246: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	154, // 247: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	154, // 248: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	154, // 249: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	154, // 250: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 251: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 252: muster.v1.http:type_name -> muster.v1.Route
-	253, // [253:253] is the sub-list for method output_type
-	253, // [253:253] is the sub-list for method input_type
-	251, // [251:253] is the sub-list for extension type_name
-	245, // [245:251] is the sub-list for extension extendee
-	0,   // [0:245] is the sub-list for field type_name
+	66,  // 63: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	68,  // 64: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	71,  // 65: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	63,  // 66: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	101, // 67: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	102, // 68: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	103, // 69: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	13,  // 70: muster.v1.Reply.error:type_name -> muster.v1.Error
+	16,  // 71: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	18,  // 72: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	12,  // 73: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	21,  // 74: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	23,  // 75: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	25,  // 76: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	12,  // 77: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	12,  // 78: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	12,  // 79: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	12,  // 80: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	12,  // 81: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	12,  // 82: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	12,  // 83: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	36,  // 84: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	12,  // 85: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	39,  // 86: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	131, // 87: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	133, // 88: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	12,  // 89: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	137, // 90: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	12,  // 91: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	12,  // 92: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	12,  // 93: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	157, // 94: muster.v1.Reply.push:type_name -> muster.v1.Push
+	42,  // 95: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	42,  // 96: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	95,  // 97: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	126, // 98: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	42,  // 99: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	12,  // 100: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	42,  // 101: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	42,  // 102: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	92,  // 103: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	123, // 104: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	122, // 105: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	12,  // 106: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	42,  // 107: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	12,  // 108: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	95,  // 109: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	95,  // 110: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	12,  // 111: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	118, // 112: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	99,  // 113: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	106, // 114: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	109, // 115: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	112, // 116: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	12,  // 117: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	42,  // 118: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	42,  // 119: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	42,  // 120: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	42,  // 121: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	88,  // 122: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	12,  // 123: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	42,  // 124: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	12,  // 125: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	143, // 126: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	77,  // 127: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	57,  // 128: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	61,  // 129: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	12,  // 130: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	67,  // 131: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	70,  // 132: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	12,  // 133: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	64,  // 134: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	12,  // 135: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	12,  // 136: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	104, // 137: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	78,  // 138: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 139: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	35,  // 140: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	15,  // 141: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	149, // 142: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	36,  // 143: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	150, // 144: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	144, // 145: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	122, // 146: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	149, // 147: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	149, // 148: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	31,  // 149: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	31,  // 150: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	31,  // 151: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	31,  // 152: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	31,  // 153: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	31,  // 154: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	31,  // 155: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	33,  // 156: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	31,  // 157: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	147, // 158: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	13,  // 159: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	147, // 160: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	45,  // 161: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	43,  // 162: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	48,  // 163: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	45,  // 164: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	43,  // 165: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	53,  // 166: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	45,  // 167: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	43,  // 168: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	46,  // 169: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	47,  // 170: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	50,  // 171: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	48,  // 172: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	54,  // 173: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	55,  // 174: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	58,  // 175: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	61,  // 176: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	62,  // 177: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	79,  // 178: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	62,  // 179: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	61,  // 180: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	65,  // 181: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	69,  // 182: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 183: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	73,  // 184: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	75,  // 185: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	76,  // 186: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	74,  // 187: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 188: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 189: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	76,  // 190: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	78,  // 191: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	79,  // 192: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	93,  // 193: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	100, // 194: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	127, // 195: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	113, // 196: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	94,  // 197: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	119, // 198: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	126, // 199: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	123, // 200: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	127, // 201: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	124, // 202: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	107, // 203: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	127, // 204: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 205: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	107, // 206: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	129, // 207: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	128, // 208: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	100, // 209: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	99,  // 210: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 211: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	45,  // 212: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 213: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 214: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	134, // 215: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	134, // 216: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	139, // 217: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	146, // 218: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	145, // 219: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 220: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 221: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 222: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 223: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 224: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	148, // 225: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 226: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	149, // 227: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 228: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 229: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	147, // 230: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	147, // 231: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	153, // 232: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 233: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	149, // 234: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	150, // 235: muster.v1.Push.self:type_name -> muster.v1.Self
+	151, // 236: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	152, // 237: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	154, // 238: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	155, // 239: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	156, // 240: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	144, // 241: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	134, // 242: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	127, // 243: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	123, // 244: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	115, // 245: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	107, // 246: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	99,  // 247: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	110, // 248: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	77,  // 249: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	61,  // 250: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	158, // 251: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	158, // 252: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	158, // 253: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	158, // 254: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	158, // 255: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	158, // 256: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 257: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 258: muster.v1.http:type_name -> muster.v1.Route
+	259, // [259:259] is the sub-list for method output_type
+	259, // [259:259] is the sub-list for method input_type
+	257, // [257:259] is the sub-list for extension type_name
+	251, // [251:257] is the sub-list for extension extendee
+	0,   // [0:251] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -16491,6 +16896,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_QueueClaim)(nil),
 		(*Command_QueueCommit)(nil),
 		(*Command_QueueRelease)(nil),
+		(*Command_QueueStatus)(nil),
 		(*Command_Pin)(nil),
 		(*Command_Unpin)(nil),
 		(*Command_Pins)(nil),
@@ -16560,6 +16966,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_QueueClaim)(nil),
 		(*Reply_QueueCommit)(nil),
 		(*Reply_QueueRelease)(nil),
+		(*Reply_QueueStatus)(nil),
 		(*Reply_Pin)(nil),
 		(*Reply_Unpin)(nil),
 		(*Reply_Pins)(nil),
@@ -16570,16 +16977,17 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[25].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[37].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[38].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[74].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[104].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[113].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[56].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[78].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[108].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[117].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   146,
+			NumMessages:   150,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

@@ -589,6 +589,20 @@ func (a *API) addCommandRoutes() {
 	})
 
 	handle(a, huma.Operation{
+		OperationID: "pool-status", Method: "GET", Path: "/v1/pools/{pool}", Tags: []string{"matchmaking"},
+		Summary:     "Get a pool's length and expected wait",
+		Description: "",
+	}, func(ctx context.Context, in *struct {
+		PoolPath
+		AsUser
+	}) (reply[wire.PoolStatus, *wire.PoolStatus], error) {
+		m := new(wire.QueueStatus)
+		m.Pool = in.Pool
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_QueueStatus{QueueStatus: m}})
+		return reply[wire.PoolStatus, *wire.PoolStatus]{r.GetQueueStatus()}, err
+	})
+
+	handle(a, huma.Operation{
 		OperationID: "pin-message", Method: "POST", Path: "/v1/rooms/{room}/messages/{offset}/pin", Tags: []string{"persistent rooms"},
 		Summary:     "Pin a message",
 		Description: "Pinning a message that is already pinned changes nothing.",

@@ -70,6 +70,7 @@ var Table = []*Command{
 	declare("queue.claim", (*wire.Command).GetQueueClaim, checkQueueClaim),
 	declare("queue.commit", (*wire.Command).GetQueueCommit, checkQueueCommit),
 	declare("queue.release", (*wire.Command).GetQueueRelease, checkQueueRelease),
+	declare("queue.status", (*wire.Command).GetQueueStatus, nil),
 	declare("pin", (*wire.Command).GetPin, nil),
 	declare("unpin", (*wire.Command).GetUnpin, nil),
 	declare("pins", (*wire.Command).GetPins, nil),

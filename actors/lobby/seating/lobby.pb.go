@@ -38,6 +38,7 @@ type Head struct {
 	Match         *wire.LobbyMatch       `protobuf:"bytes,63,opt,name=match,proto3" json:"match,omitempty"`
 	Awaited       []string               `protobuf:"bytes,64,rep,name=awaited,proto3" json:"awaited,omitempty"` // the players of the match, until all have joined
 	Life          *Life                  `protobuf:"bytes,30,opt,name=life,proto3" json:"life,omitempty"`
+	Backfill      *Backfill              `protobuf:"bytes,85,opt,name=backfill,proto3" json:"backfill,omitempty"` // absent unless the match's pool refills it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -149,6 +150,13 @@ func (x *Head) GetLife() *Life {
 	return nil
 }
 
+func (x *Head) GetBackfill() *Backfill {
+	if x != nil {
+		return x.Backfill
+	}
+	return nil
+}
+
 // Seat is the place of one user.
 type Seat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -156,6 +164,7 @@ type Seat struct {
 	Self          string                 `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`               // JSON that only the user sees
 	Lost          int64                  `protobuf:"varint,30,opt,name=lost,proto3" json:"lost,omitempty"`              // since when the user has been disconnected
 	Reservation   *GroupReservation      `protobuf:"bytes,60,opt,name=reservation,proto3" json:"reservation,omitempty"` // in an exclusive group, unless the seat is only reserved
+	Attributes    string                 `protobuf:"bytes,85,opt,name=attributes,proto3" json:"attributes,omitempty"`   // Player.attributes, if the seat was given by a pool
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -216,6 +225,13 @@ func (x *Seat) GetReservation() *GroupReservation {
 		return x.Reservation
 	}
 	return nil
+}
+
+func (x *Seat) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
 }
 
 // Pass is an invite, or a place on the waitlist.
@@ -283,7 +299,7 @@ var File_actors_lobby_seating_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\n" +
-	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\xd9\x02\n" +
+	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\x8d\x03\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
 	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
@@ -295,12 +311,16 @@ const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\awent_at\x18> \x01(\x04R\x06wentAt\x12+\n" +
 	"\x05match\x18? \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\x12\x18\n" +
 	"\aawaited\x18@ \x03(\tR\aawaited\x12&\n" +
-	"\x04life\x18\x1e \x01(\v2\x12.muster.lobby.LifeR\x04life\"\x97\x01\n" +
+	"\x04life\x18\x1e \x01(\v2\x12.muster.lobby.LifeR\x04life\x122\n" +
+	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\"\xb7\x01\n" +
 	"\x04Seat\x12%\n" +
 	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
 	"\x04self\x18\x14 \x01(\tR\x04self\x12\x12\n" +
 	"\x04lost\x18\x1e \x01(\x03R\x04lost\x12@\n" +
-	"\vreservation\x18< \x01(\v2\x1e.muster.lobby.GroupReservationR\vreservation\"H\n" +
+	"\vreservation\x18< \x01(\v2\x1e.muster.lobby.GroupReservationR\vreservation\x12\x1e\n" +
+	"\n" +
+	"attributes\x18U \x01(\tR\n" +
+	"attributes\"H\n" +
 	"\x04Pass\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x03R\x05until\x12\x16\n" +
@@ -326,20 +346,22 @@ var file_actors_lobby_seating_lobby_proto_goTypes = []any{
 	(*wire.Lobby)(nil),       // 3: muster.v1.Lobby
 	(*wire.LobbyMatch)(nil),  // 4: muster.v1.LobbyMatch
 	(*Life)(nil),             // 5: muster.lobby.Life
-	(*wire.Seat)(nil),        // 6: muster.v1.Seat
-	(*GroupReservation)(nil), // 7: muster.lobby.GroupReservation
+	(*Backfill)(nil),         // 6: muster.lobby.Backfill
+	(*wire.Seat)(nil),        // 7: muster.v1.Seat
+	(*GroupReservation)(nil), // 8: muster.lobby.GroupReservation
 }
 var file_actors_lobby_seating_lobby_proto_depIdxs = []int32{
 	3, // 0: muster.lobby.Head.status:type_name -> muster.v1.Lobby
 	4, // 1: muster.lobby.Head.match:type_name -> muster.v1.LobbyMatch
 	5, // 2: muster.lobby.Head.life:type_name -> muster.lobby.Life
-	6, // 3: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
-	7, // 4: muster.lobby.Seat.reservation:type_name -> muster.lobby.GroupReservation
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	6, // 3: muster.lobby.Head.backfill:type_name -> muster.lobby.Backfill
+	7, // 4: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
+	8, // 5: muster.lobby.Seat.reservation:type_name -> muster.lobby.GroupReservation
+	6, // [6:6] is the sub-list for method output_type
+	6, // [6:6] is the sub-list for method input_type
+	6, // [6:6] is the sub-list for extension type_name
+	6, // [6:6] is the sub-list for extension extendee
+	0, // [0:6] is the sub-list for field type_name
 }
 
 func init() { file_actors_lobby_seating_lobby_proto_init() }

@@ -183,7 +183,7 @@ func (x MatchNews_What) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use MatchNews_What.Descriptor instead.
 func (MatchNews_What) EnumDescriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{5, 0}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{9, 0}
 }
 
 // Holding is the state of a user's seat in a lobby, or of their ticket in a queue. Their seats actor stores it.
@@ -454,6 +454,7 @@ type Match struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shown         *wire.LobbyMatch       `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"`
 	Players       []*Player              `protobuf:"bytes,2,rep,name=players,proto3" json:"players,omitempty"`
+	Backfill      *Backfill              `protobuf:"bytes,85,opt,name=backfill,proto3" json:"backfill,omitempty"` // absent unless the pool refills its matches
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -502,10 +503,18 @@ func (x *Match) GetPlayers() []*Player {
 	return nil
 }
 
+func (x *Match) GetBackfill() *Backfill {
+	if x != nil {
+		return x.Backfill
+	}
+	return nil
+}
+
 type Player struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Type          string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	Attributes    string                 `protobuf:"bytes,85,opt,name=attributes,proto3" json:"attributes,omitempty"` // with backfill: those of the player's ticket that the pool's rules use, as JSON
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -554,18 +563,318 @@ func (x *Player) GetType() string {
 	return ""
 }
 
+func (x *Player) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+// Backfill is what the lobby of a match stores in order to get more players from its pool.
+type Backfill struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Size          uint32                 `protobuf:"varint,1,opt,name=size,proto3" json:"size,omitempty"`               // the number of players that were matched
+	Max           uint32                 `protobuf:"varint,2,opt,name=max,proto3" json:"max,omitempty"`                 // the pool's limit of players
+	Attributes    string                 `protobuf:"bytes,3,opt,name=attributes,proto3" json:"attributes,omitempty"`    // of the match's oldest ticket, for when none of its players is left
+	Played        bool                   `protobuf:"varint,4,opt,name=played,proto3" json:"played,omitempty"`           // a game has started
+	Offered       []uint32               `protobuf:"fixed32,5,rep,packed,name=offered,proto3" json:"offered,omitempty"` // the hashes of the users who have had a seat from the pool, oldest first
+	Pending       []*Fill                `protobuf:"bytes,6,rep,name=pending,proto3" json:"pending,omitempty"`          // those whose players have not all joined yet
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Backfill) Reset() {
+	*x = Backfill{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Backfill) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Backfill) ProtoMessage() {}
+
+func (x *Backfill) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
+func (*Backfill) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Backfill) GetSize() uint32 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *Backfill) GetMax() uint32 {
+	if x != nil {
+		return x.Max
+	}
+	return 0
+}
+
+func (x *Backfill) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *Backfill) GetPlayed() bool {
+	if x != nil {
+		return x.Played
+	}
+	return false
+}
+
+func (x *Backfill) GetOffered() []uint32 {
+	if x != nil {
+		return x.Offered
+	}
+	return nil
+}
+
+func (x *Backfill) GetPending() []*Fill {
+	if x != nil {
+		return x.Pending
+	}
+	return nil
+}
+
+// Vacancy tells a queue how many players a match's lobby accepts. It replaces the previous one.
+type Vacancy struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Free          uint32                 `protobuf:"varint,1,opt,name=free,proto3" json:"free,omitempty"` // 0 withdraws the vacancy
+	Types         []*wire.FreeSeats      `protobuf:"bytes,2,rep,name=types,proto3" json:"types,omitempty"`
+	Players       []*Player              `protobuf:"bytes,3,rep,name=players,proto3" json:"players,omitempty"` // all who have a seat, except spectators
+	Region        string                 `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
+	Size          uint32                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"` // these three are copied from Backfill
+	Attributes    string                 `protobuf:"bytes,6,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	Offered       []uint32               `protobuf:"fixed32,7,rep,packed,name=offered,proto3" json:"offered,omitempty"`
+	Since         int64                  `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"` // only in the queue's row: when the lobby began to wait
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Vacancy) Reset() {
+	*x = Vacancy{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Vacancy) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Vacancy) ProtoMessage() {}
+
+func (x *Vacancy) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Vacancy.ProtoReflect.Descriptor instead.
+func (*Vacancy) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Vacancy) GetFree() uint32 {
+	if x != nil {
+		return x.Free
+	}
+	return 0
+}
+
+func (x *Vacancy) GetTypes() []*wire.FreeSeats {
+	if x != nil {
+		return x.Types
+	}
+	return nil
+}
+
+func (x *Vacancy) GetPlayers() []*Player {
+	if x != nil {
+		return x.Players
+	}
+	return nil
+}
+
+func (x *Vacancy) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *Vacancy) GetSize() uint32 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *Vacancy) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *Vacancy) GetOffered() []uint32 {
+	if x != nil {
+		return x.Offered
+	}
+	return nil
+}
+
+func (x *Vacancy) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+// Fill asks a match's lobby to reserve seats for the players of one ticket.
+type Fill struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	Players       []*Player              `protobuf:"bytes,2,rep,name=players,proto3" json:"players,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Fill) Reset() {
+	*x = Fill{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Fill) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Fill) ProtoMessage() {}
+
+func (x *Fill) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Fill.ProtoReflect.Descriptor instead.
+func (*Fill) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Fill) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
+}
+
+func (x *Fill) GetPlayers() []*Player {
+	if x != nil {
+		return x.Players
+	}
+	return nil
+}
+
+// Blocks lists the users whom a ticket's user must not be matched with. It replaces the previous list.
+type Blocks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	Hashes        []uint32               `protobuf:"fixed32,2,rep,packed,name=hashes,proto3" json:"hashes,omitempty"` // sorted
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Blocks) Reset() {
+	*x = Blocks{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Blocks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Blocks) ProtoMessage() {}
+
+func (x *Blocks) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Blocks.ProtoReflect.Descriptor instead.
+func (*Blocks) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Blocks) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
+}
+
+func (x *Blocks) GetHashes() []uint32 {
+	if x != nil {
+		return x.Hashes
+	}
+	return nil
+}
+
 // MatchNews is the progress of a match.
 type MatchNews struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	What          MatchNews_What         `protobuf:"varint,1,opt,name=what,proto3,enum=muster.lobby.MatchNews_What" json:"what,omitempty"`
-	Out           []string               `protobuf:"bytes,2,rep,name=out,proto3" json:"out,omitempty"` // with BROKEN: those players
+	Out           []string               `protobuf:"bytes,2,rep,name=out,proto3" json:"out,omitempty"`         // with BROKEN: those players
+	Ticket        uint64                 `protobuf:"varint,85,opt,name=ticket,proto3" json:"ticket,omitempty"` // set if this answers a Fill, and so concerns only that ticket
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *MatchNews) Reset() {
 	*x = MatchNews{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -577,7 +886,7 @@ func (x *MatchNews) String() string {
 func (*MatchNews) ProtoMessage() {}
 
 func (x *MatchNews) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -590,7 +899,7 @@ func (x *MatchNews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchNews.ProtoReflect.Descriptor instead.
 func (*MatchNews) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{5}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *MatchNews) GetWhat() MatchNews_What {
@@ -605,6 +914,13 @@ func (x *MatchNews) GetOut() []string {
 		return x.Out
 	}
 	return nil
+}
+
+func (x *MatchNews) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
 }
 
 // Message travels between lobbies, codes, queues, users and their seats actors. A room also accepts schema.Message, so
@@ -622,6 +938,10 @@ type Message struct {
 	//	*Message_Match
 	//	*Message_MatchNews
 	//	*Message_Went
+	//	*Message_Vacancy
+	//	*Message_Fill
+	//	*Message_Blocks
+	//	*Message_BlocksChanged
 	What          isMessage_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -629,7 +949,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -641,7 +961,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -654,7 +974,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{6}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -745,6 +1065,42 @@ func (x *Message) GetWent() bool {
 	return false
 }
 
+func (x *Message) GetVacancy() *Vacancy {
+	if x != nil {
+		if x, ok := x.What.(*Message_Vacancy); ok {
+			return x.Vacancy
+		}
+	}
+	return nil
+}
+
+func (x *Message) GetFill() *Fill {
+	if x != nil {
+		if x, ok := x.What.(*Message_Fill); ok {
+			return x.Fill
+		}
+	}
+	return nil
+}
+
+func (x *Message) GetBlocks() *Blocks {
+	if x != nil {
+		if x, ok := x.What.(*Message_Blocks); ok {
+			return x.Blocks
+		}
+	}
+	return nil
+}
+
+func (x *Message) GetBlocksChanged() bool {
+	if x != nil {
+		if x, ok := x.What.(*Message_BlocksChanged); ok {
+			return x.BlocksChanged
+		}
+	}
+	return false
+}
+
 type isMessage_What interface {
 	isMessage_What()
 }
@@ -785,6 +1141,22 @@ type Message_Went struct {
 	Went bool `protobuf:"varint,64,opt,name=went,proto3,oneof"` // from a lobby to a party: its members have joined that lobby
 }
 
+type Message_Vacancy struct {
+	Vacancy *Vacancy `protobuf:"bytes,125,opt,name=vacancy,proto3,oneof"` // from a match's lobby to its queue
+}
+
+type Message_Fill struct {
+	Fill *Fill `protobuf:"bytes,126,opt,name=fill,proto3,oneof"` // from a queue to a lobby that has a vacancy
+}
+
+type Message_Blocks struct {
+	Blocks *Blocks `protobuf:"bytes,127,opt,name=blocks,proto3,oneof"` // from a seats actor to a queue
+}
+
+type Message_BlocksChanged struct {
+	BlocksChanged bool `protobuf:"varint,128,opt,name=blocks_changed,json=blocksChanged,proto3,oneof"` // from a user to their seats actor
+}
+
 func (*Message_Erased) isMessage_What() {}
 
 func (*Message_Code) isMessage_What() {}
@@ -803,6 +1175,14 @@ func (*Message_MatchNews) isMessage_What() {}
 
 func (*Message_Went) isMessage_What() {}
 
+func (*Message_Vacancy) isMessage_What() {}
+
+func (*Message_Fill) isMessage_What() {}
+
+func (*Message_Blocks) isMessage_What() {}
+
+func (*Message_BlocksChanged) isMessage_What() {}
+
 // CodeHolder is the row of a code that a lobby owns.
 type CodeHolder struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -813,7 +1193,7 @@ type CodeHolder struct {
 
 func (x *CodeHolder) Reset() {
 	*x = CodeHolder{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -825,7 +1205,7 @@ func (x *CodeHolder) String() string {
 func (*CodeHolder) ProtoMessage() {}
 
 func (x *CodeHolder) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -838,7 +1218,7 @@ func (x *CodeHolder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CodeHolder.ProtoReflect.Descriptor instead.
 func (*CodeHolder) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{7}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *CodeHolder) GetRoom() string {
@@ -886,23 +1266,54 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\acreator\x18\x05 \x01(\bR\acreator\x12\x14\n" +
 	"\x05party\x18\x06 \x01(\tR\x05party\x12+\n" +
 	"\breserved\x18\a \x01(\v2\x0f.muster.v1.SeatR\breserved\x12\x14\n" +
-	"\x05plays\x18\b \x01(\bR\x05plays\"d\n" +
+	"\x05plays\x18\b \x01(\bR\x05plays\"\x98\x01\n" +
 	"\x05Match\x12+\n" +
 	"\x05shown\x18\x01 \x01(\v2\x15.muster.v1.LobbyMatchR\x05shown\x12.\n" +
-	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\"0\n" +
+	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\x122\n" +
+	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\"P\n" +
 	"\x06Player\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\tR\x04type\"\x87\x01\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\x12\x1e\n" +
+	"\n" +
+	"attributes\x18U \x01(\tR\n" +
+	"attributes\"\xb0\x01\n" +
+	"\bBackfill\x12\x12\n" +
+	"\x04size\x18\x01 \x01(\rR\x04size\x12\x10\n" +
+	"\x03max\x18\x02 \x01(\rR\x03max\x12\x1e\n" +
+	"\n" +
+	"attributes\x18\x03 \x01(\tR\n" +
+	"attributes\x12\x16\n" +
+	"\x06played\x18\x04 \x01(\bR\x06played\x12\x18\n" +
+	"\aoffered\x18\x05 \x03(\aR\aoffered\x12,\n" +
+	"\apending\x18\x06 \x03(\v2\x12.muster.lobby.FillR\apending\"\xf5\x01\n" +
+	"\aVacancy\x12\x12\n" +
+	"\x04free\x18\x01 \x01(\rR\x04free\x12*\n" +
+	"\x05types\x18\x02 \x03(\v2\x14.muster.v1.FreeSeatsR\x05types\x12.\n" +
+	"\aplayers\x18\x03 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\x12\x16\n" +
+	"\x06region\x18\x04 \x01(\tR\x06region\x12\x12\n" +
+	"\x04size\x18\x05 \x01(\rR\x04size\x12\x1e\n" +
+	"\n" +
+	"attributes\x18\x06 \x01(\tR\n" +
+	"attributes\x12\x18\n" +
+	"\aoffered\x18\a \x03(\aR\aoffered\x12\x14\n" +
+	"\x05since\x18\b \x01(\x03R\x05since\"N\n" +
+	"\x04Fill\x12\x16\n" +
+	"\x06ticket\x18\x01 \x01(\x04R\x06ticket\x12.\n" +
+	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\"8\n" +
+	"\x06Blocks\x12\x16\n" +
+	"\x06ticket\x18\x01 \x01(\x04R\x06ticket\x12\x16\n" +
+	"\x06hashes\x18\x02 \x03(\aR\x06hashes\"\x9f\x01\n" +
 	"\tMatchNews\x120\n" +
 	"\x04what\x18\x01 \x01(\x0e2\x1c.muster.lobby.MatchNews.WhatR\x04what\x12\x10\n" +
-	"\x03out\x18\x02 \x03(\tR\x03out\"6\n" +
+	"\x03out\x18\x02 \x03(\tR\x03out\x12\x16\n" +
+	"\x06ticket\x18U \x01(\x04R\x06ticket\"6\n" +
 	"\x04What\x12\b\n" +
 	"\x04OPEN\x10\x00\x12\f\n" +
 	"\bCOMPLETE\x10\x01\x12\n" +
 	"\n" +
 	"\x06BROKEN\x10\x02\x12\n" +
 	"\n" +
-	"\x06FAILED\x10\x03\"\xd8\x02\n" +
+	"\x06FAILED\x10\x03\"\x8f\x04\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06erased\x18\x03 \x01(\bH\x00R\x06erased\x12\x14\n" +
 	"\x04code\x182 \x01(\bH\x00R\x04code\x12\x1a\n" +
@@ -913,7 +1324,11 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\x05match\x18> \x01(\v2\x13.muster.lobby.MatchH\x00R\x05match\x128\n" +
 	"\n" +
 	"match_news\x18? \x01(\v2\x17.muster.lobby.MatchNewsH\x00R\tmatchNews\x12\x14\n" +
-	"\x04went\x18@ \x01(\bH\x00R\x04wentB\x06\n" +
+	"\x04went\x18@ \x01(\bH\x00R\x04went\x121\n" +
+	"\avacancy\x18} \x01(\v2\x15.muster.lobby.VacancyH\x00R\avacancy\x12(\n" +
+	"\x04fill\x18~ \x01(\v2\x12.muster.lobby.FillH\x00R\x04fill\x12.\n" +
+	"\x06blocks\x18\x7f \x01(\v2\x14.muster.lobby.BlocksH\x00R\x06blocks\x12(\n" +
+	"\x0eblocks_changed\x18\x80\x01 \x01(\bH\x00R\rblocksChangedB\x06\n" +
 	"\x04what\" \n" +
 	"\n" +
 	"CodeHolder\x12\x12\n" +
@@ -932,7 +1347,7 @@ func file_actors_lobby_seating_messages_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_lobby_seating_messages_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_actors_lobby_seating_messages_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_actors_lobby_seating_messages_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_actors_lobby_seating_messages_proto_goTypes = []any{
 	(Holding_Stage)(0),       // 0: muster.lobby.Holding.Stage
 	(Verdict_What)(0),        // 1: muster.lobby.Verdict.What
@@ -942,30 +1357,43 @@ var file_actors_lobby_seating_messages_proto_goTypes = []any{
 	(*GroupReservation)(nil), // 5: muster.lobby.GroupReservation
 	(*Match)(nil),            // 6: muster.lobby.Match
 	(*Player)(nil),           // 7: muster.lobby.Player
-	(*MatchNews)(nil),        // 8: muster.lobby.MatchNews
-	(*Message)(nil),          // 9: muster.lobby.Message
-	(*CodeHolder)(nil),       // 10: muster.lobby.CodeHolder
-	(*wire.Ticket)(nil),      // 11: muster.v1.Ticket
-	(*wire.Seat)(nil),        // 12: muster.v1.Seat
-	(*wire.LobbyMatch)(nil),  // 13: muster.v1.LobbyMatch
+	(*Backfill)(nil),         // 8: muster.lobby.Backfill
+	(*Vacancy)(nil),          // 9: muster.lobby.Vacancy
+	(*Fill)(nil),             // 10: muster.lobby.Fill
+	(*Blocks)(nil),           // 11: muster.lobby.Blocks
+	(*MatchNews)(nil),        // 12: muster.lobby.MatchNews
+	(*Message)(nil),          // 13: muster.lobby.Message
+	(*CodeHolder)(nil),       // 14: muster.lobby.CodeHolder
+	(*wire.Ticket)(nil),      // 15: muster.v1.Ticket
+	(*wire.Seat)(nil),        // 16: muster.v1.Seat
+	(*wire.LobbyMatch)(nil),  // 17: muster.v1.LobbyMatch
+	(*wire.FreeSeats)(nil),   // 18: muster.v1.FreeSeats
 }
 var file_actors_lobby_seating_messages_proto_depIdxs = []int32{
 	0,  // 0: muster.lobby.Holding.stage:type_name -> muster.lobby.Holding.Stage
-	11, // 1: muster.lobby.Holding.ticket:type_name -> muster.v1.Ticket
+	15, // 1: muster.lobby.Holding.ticket:type_name -> muster.v1.Ticket
 	1,  // 2: muster.lobby.Verdict.what:type_name -> muster.lobby.Verdict.What
-	12, // 3: muster.lobby.GroupReservation.reserved:type_name -> muster.v1.Seat
-	13, // 4: muster.lobby.Match.shown:type_name -> muster.v1.LobbyMatch
+	16, // 3: muster.lobby.GroupReservation.reserved:type_name -> muster.v1.Seat
+	17, // 4: muster.lobby.Match.shown:type_name -> muster.v1.LobbyMatch
 	7,  // 5: muster.lobby.Match.players:type_name -> muster.lobby.Player
-	2,  // 6: muster.lobby.MatchNews.what:type_name -> muster.lobby.MatchNews.What
-	3,  // 7: muster.lobby.Message.hold:type_name -> muster.lobby.Holding
-	4,  // 8: muster.lobby.Message.verdict:type_name -> muster.lobby.Verdict
-	6,  // 9: muster.lobby.Message.match:type_name -> muster.lobby.Match
-	8,  // 10: muster.lobby.Message.match_news:type_name -> muster.lobby.MatchNews
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	8,  // 6: muster.lobby.Match.backfill:type_name -> muster.lobby.Backfill
+	10, // 7: muster.lobby.Backfill.pending:type_name -> muster.lobby.Fill
+	18, // 8: muster.lobby.Vacancy.types:type_name -> muster.v1.FreeSeats
+	7,  // 9: muster.lobby.Vacancy.players:type_name -> muster.lobby.Player
+	7,  // 10: muster.lobby.Fill.players:type_name -> muster.lobby.Player
+	2,  // 11: muster.lobby.MatchNews.what:type_name -> muster.lobby.MatchNews.What
+	3,  // 12: muster.lobby.Message.hold:type_name -> muster.lobby.Holding
+	4,  // 13: muster.lobby.Message.verdict:type_name -> muster.lobby.Verdict
+	6,  // 14: muster.lobby.Message.match:type_name -> muster.lobby.Match
+	12, // 15: muster.lobby.Message.match_news:type_name -> muster.lobby.MatchNews
+	9,  // 16: muster.lobby.Message.vacancy:type_name -> muster.lobby.Vacancy
+	10, // 17: muster.lobby.Message.fill:type_name -> muster.lobby.Fill
+	11, // 18: muster.lobby.Message.blocks:type_name -> muster.lobby.Blocks
+	19, // [19:19] is the sub-list for method output_type
+	19, // [19:19] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_actors_lobby_seating_messages_proto_init() }
@@ -973,7 +1401,7 @@ func file_actors_lobby_seating_messages_proto_init() {
 	if File_actors_lobby_seating_messages_proto != nil {
 		return
 	}
-	file_actors_lobby_seating_messages_proto_msgTypes[6].OneofWrappers = []any{
+	file_actors_lobby_seating_messages_proto_msgTypes[10].OneofWrappers = []any{
 		(*Message_Erased)(nil),
 		(*Message_Code)(nil),
 		(*Message_Granted)(nil),
@@ -983,6 +1411,10 @@ func file_actors_lobby_seating_messages_proto_init() {
 		(*Message_Match)(nil),
 		(*Message_MatchNews)(nil),
 		(*Message_Went)(nil),
+		(*Message_Vacancy)(nil),
+		(*Message_Fill)(nil),
+		(*Message_Blocks)(nil),
+		(*Message_BlocksChanged)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -990,7 +1422,7 @@ func file_actors_lobby_seating_messages_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_lobby_seating_messages_proto_rawDesc), len(file_actors_lobby_seating_messages_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   8,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

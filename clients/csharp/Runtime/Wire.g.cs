@@ -101,6 +101,7 @@ namespace Muster {
 		public QueueClaim QueueClaim;
 		public QueueCommit QueueCommit;
 		public QueueRelease QueueRelease;
+		public QueueStatus QueueStatus;
 		public Pin Pin;
 		public Unpin Unpin;
 		public Pins Pins;
@@ -169,6 +170,7 @@ namespace Muster {
 			QueueClaim = Muster.QueueClaim.FromJson(json["queue.claim"]),
 			QueueCommit = Muster.QueueCommit.FromJson(json["queue.commit"]),
 			QueueRelease = Muster.QueueRelease.FromJson(json["queue.release"]),
+			QueueStatus = Muster.QueueStatus.FromJson(json["queue.status"]),
 			Pin = Muster.Pin.FromJson(json["pin"]),
 			Unpin = Muster.Unpin.FromJson(json["unpin"]),
 			Pins = Muster.Pins.FromJson(json["pins"]),
@@ -238,6 +240,7 @@ namespace Muster {
 			Codec.Put(json, "queue.claim", QueueClaim);
 			Codec.Put(json, "queue.commit", QueueCommit);
 			Codec.Put(json, "queue.release", QueueRelease);
+			Codec.Put(json, "queue.status", QueueStatus);
 			Codec.Put(json, "pin", Pin);
 			Codec.Put(json, "unpin", Unpin);
 			Codec.Put(json, "pins", Pins);
@@ -313,6 +316,7 @@ namespace Muster {
 		public QueueClaimReply QueueClaim;
 		public QueueCommitReply QueueCommit;
 		public Empty QueueRelease;
+		public PoolStatus QueueStatus;
 		public Empty Pin;
 		public Empty Unpin;
 		public PinsReply Pins;
@@ -383,6 +387,7 @@ namespace Muster {
 			QueueClaim = Muster.QueueClaimReply.FromJson(json["queue.claim"]),
 			QueueCommit = Muster.QueueCommitReply.FromJson(json["queue.commit"]),
 			QueueRelease = Muster.Empty.FromJson(json["queue.release"]),
+			QueueStatus = Muster.PoolStatus.FromJson(json["queue.status"]),
 			Pin = Muster.Empty.FromJson(json["pin"]),
 			Unpin = Muster.Empty.FromJson(json["unpin"]),
 			Pins = Muster.PinsReply.FromJson(json["pins"]),
@@ -454,6 +459,7 @@ namespace Muster {
 			Codec.Put(json, "queue.claim", QueueClaim);
 			Codec.Put(json, "queue.commit", QueueCommit);
 			Codec.Put(json, "queue.release", QueueRelease);
+			Codec.Put(json, "queue.status", QueueStatus);
 			Codec.Put(json, "pin", Pin);
 			Codec.Put(json, "unpin", Unpin);
 			Codec.Put(json, "pins", Pins);
@@ -2107,6 +2113,12 @@ namespace Muster {
 		public JsonValue Attributes = JsonValue.Null;
 		/// <summary>The ticket's latency to each region, in milliseconds. Returned only by `queue.claim`.</summary>
 		public JsonValue Regions = JsonValue.Null;
+		/// <summary>Each user on the ticket, with their own attributes. Returned only by `queue.claim`.</summary>
+		public List<TicketMember> Members = new List<TicketMember>();
+		/// <summary>Why the built-in matcher cannot match this ticket before it expires: `ping` (the latency to every region is too high), `party` (the party is larger than a team) or `pool` (the pool is no longer configured). Absent otherwise.</summary>
+		public string Unmatchable = "";
+		/// <summary>The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned only by `queue.claim`.</summary>
+		public List<ulong> Avoid = new List<ulong>();
 
 		public static Ticket FromJson(JsonValue json) => !Codec.Has(json) ? null : new Ticket {
 			Id = Codec.Uint64(json["id"]),
@@ -2122,6 +2134,9 @@ namespace Muster {
 			Reason = Codec.String(json["reason"]),
 			Attributes = json["attributes"],
 			Regions = json["regions"],
+			Members = Codec.List(json["members"], v => Muster.TicketMember.FromJson(v)),
+			Unmatchable = Codec.String(json["unmatchable"]),
+			Avoid = Codec.List(json["avoid"], v => Codec.Uint64(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2138,6 +2153,112 @@ namespace Muster {
 			Codec.Put(json, "reason", Reason);
 			Codec.Put(json, "attributes", Attributes);
 			Codec.Put(json, "regions", Regions);
+			Codec.Put(json, "members", Members);
+			Codec.Put(json, "unmatchable", Unmatchable);
+			Codec.Put(json, "avoid", Avoid);
+			return json;
+		}
+	}
+
+	/// <summary>TicketMember is one user on a ticket.</summary>
+	public sealed class TicketMember : Message {
+		/// <summary>The user ID.</summary>
+		public string User = "";
+		/// <summary>The user's matchmaking attributes. For a member of a party, these are the attributes in their token.</summary>
+		public JsonValue Attributes = JsonValue.Null;
+
+		public static TicketMember FromJson(JsonValue json) => !Codec.Has(json) ? null : new TicketMember {
+			User = Codec.String(json["user"]),
+			Attributes = json["attributes"],
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "attributes", Attributes);
+			return json;
+		}
+	}
+
+	/// <summary>QueueStatus returns the length of a pool's queue and the expected wait.</summary>
+	public sealed class QueueStatus : Request<PoolStatus> {
+		/// <summary>The name of a matchmaking pool that is configured on the server.</summary>
+		public string Pool = "";
+
+		internal override string Method => "queue.status";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override PoolStatus AnswerIn(Reply reply) => reply.QueueStatus;
+		public static QueueStatus FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueStatus {
+			Pool = Codec.String(json["pool"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "pool", Pool);
+			return json;
+		}
+	}
+
+	/// <summary>PoolStatus describes the queue of a matchmaking pool.</summary>
+	public sealed class PoolStatus : Message {
+		/// <summary>The name of the pool.</summary>
+		public string Pool = "";
+		/// <summary>The number of tickets that are waiting for a match.</summary>
+		public uint Tickets;
+		/// <summary>The number of players on those tickets.</summary>
+		public uint Players;
+		/// <summary>How long a new ticket can expect to wait, in milliseconds, estimated from recent matches. Absent if the pool has had no match in the last 10 minutes.</summary>
+		public ulong? WaitMs;
+		/// <summary>How long the oldest waiting ticket has waited, in milliseconds.</summary>
+		public ulong OldestMs;
+		/// <summary>The number of lobbies that are waiting for backfill from this pool.</summary>
+		public uint Vacancies;
+
+		public static PoolStatus FromJson(JsonValue json) => !Codec.Has(json) ? null : new PoolStatus {
+			Pool = Codec.String(json["pool"]),
+			Tickets = Codec.Uint32(json["tickets"]),
+			Players = Codec.Uint32(json["players"]),
+			WaitMs = json["wait_ms"].IsNull ? (ulong?)null : Codec.Uint64(json["wait_ms"]),
+			OldestMs = Codec.Uint64(json["oldest_ms"]),
+			Vacancies = Codec.Uint32(json["vacancies"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "pool", Pool);
+			Codec.Put(json, "tickets", Tickets);
+			Codec.Put(json, "players", Players);
+			Codec.Put(json, "wait_ms", WaitMs);
+			Codec.Put(json, "oldest_ms", OldestMs);
+			Codec.Put(json, "vacancies", Vacancies);
+			return json;
+		}
+	}
+
+	/// <summary>Vacancy is a match's lobby that is waiting for backfill.</summary>
+	public sealed class Vacancy : Message {
+		/// <summary>The room ID of the lobby.</summary>
+		public string Room = "";
+		/// <summary>The region of the match.</summary>
+		public string Region = "";
+		/// <summary>The number of players that the lobby accepts.</summary>
+		public uint Free;
+		/// <summary>The free seats of each seat type.</summary>
+		public List<FreeSeats> Types = new List<FreeSeats>();
+		/// <summary>The players who have a seat, each with the attributes of their ticket that the pool's rules use.</summary>
+		public List<TicketMember> Players = new List<TicketMember>();
+
+		public static Vacancy FromJson(JsonValue json) => !Codec.Has(json) ? null : new Vacancy {
+			Room = Codec.String(json["room"]),
+			Region = Codec.String(json["region"]),
+			Free = Codec.Uint32(json["free"]),
+			Types = Codec.List(json["types"], v => Muster.FreeSeats.FromJson(v)),
+			Players = Codec.List(json["players"], v => Muster.TicketMember.FromJson(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "region", Region);
+			Codec.Put(json, "free", Free);
+			Codec.Put(json, "types", Types);
+			Codec.Put(json, "players", Players);
 			return json;
 		}
 	}
@@ -2176,17 +2297,21 @@ namespace Muster {
 		public ulong Until;
 		/// <summary>The leased tickets.</summary>
 		public List<Ticket> Tickets = new List<Ticket>();
+		/// <summary>Up to 100 lobbies that are waiting for backfill, longest wait first. They are not leased.</summary>
+		public List<Vacancy> Vacancies = new List<Vacancy>();
 
 		public static QueueClaimReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueClaimReply {
 			Claim = Codec.Uint64(json["claim"]),
 			Until = Codec.Uint64(json["until"]),
 			Tickets = Codec.List(json["tickets"], v => Muster.Ticket.FromJson(v)),
+			Vacancies = Codec.List(json["vacancies"], v => Muster.Vacancy.FromJson(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "claim", Claim);
 			Codec.Put(json, "until", Until);
 			Codec.Put(json, "tickets", Tickets);
+			Codec.Put(json, "vacancies", Vacancies);
 			return json;
 		}
 	}
@@ -2203,6 +2328,8 @@ namespace Muster {
 		public string Region = "";
 		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
 		public string ClientId = "";
+		/// <summary>The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's.</summary>
+		public string Room = "";
 
 		internal override string Method => "queue.commit";
 		internal override Repeat Repeat => Repeat.Never;
@@ -2213,6 +2340,7 @@ namespace Muster {
 			Tickets = Codec.List(json["tickets"], v => Muster.TicketPick.FromJson(v)),
 			Region = Codec.String(json["region"]),
 			ClientId = Codec.String(json["client_id"]),
+			Room = Codec.String(json["room"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2221,6 +2349,7 @@ namespace Muster {
 			Codec.Put(json, "tickets", Tickets);
 			Codec.Put(json, "region", Region);
 			Codec.Put(json, "client_id", ClientId);
+			Codec.Put(json, "room", Room);
 			return json;
 		}
 	}
@@ -2231,15 +2360,19 @@ namespace Muster {
 		public ulong Id;
 		/// <summary>The seat type (team) for the ticket's users.</summary>
 		public string Type = "";
+		/// <summary>The lease that holds this ticket, if it differs from the commit's `claim`. One match can combine any leases.</summary>
+		public ulong Claim;
 
 		public static TicketPick FromJson(JsonValue json) => !Codec.Has(json) ? null : new TicketPick {
 			Id = Codec.Uint64(json["id"]),
 			Type = Codec.String(json["type"]),
+			Claim = Codec.Uint64(json["claim"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "id", Id);
 			Codec.Put(json, "type", Type);
+			Codec.Put(json, "claim", Claim);
 			return json;
 		}
 	}

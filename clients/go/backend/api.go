@@ -282,6 +282,15 @@ func (c *Client) Online(ctx context.Context, r OnlineRequest) (OnlineReply, erro
 	})
 }
 
+// PoolStatus calls GET /v1/pools/{pool}. Get a pool's length and expected wait.
+func (c *Client) PoolStatus(ctx context.Context, pool string) (PoolStatus, error) {
+	return ask[PoolStatus](ctx, c, call{
+		method: "GET", path: "/v1/pools/{pool}",
+		args:   []any{pool},
+		asUser: true,
+	})
+}
+
 // ClaimTickets calls POST /v1/pools/{pool}/claim. Lease tickets to your own matchmaker. Returns the pool's
 // oldest tickets. No other caller receives them for 60 seconds.
 func (c *Client) ClaimTickets(ctx context.Context, pool string, r ClaimTicketsRequest) (QueueClaimReply, error) {
@@ -1083,6 +1092,9 @@ type CommitMatchRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// The region of the match, if any. It must be one of the pool's regions.
 	Region string `json:"region,omitzero"`
+	// The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new
+	// lobby's.
+	Room string `json:"room,omitzero"`
 	// The tickets that form the match.
 	Tickets []TicketPick `json:"tickets"`
 }
@@ -2179,6 +2191,23 @@ type PinsRequest struct {
 	Skip int64 `json:"-"`
 }
 
+// PoolStatus describes the queue of a matchmaking pool.
+type PoolStatus struct {
+	// How long the oldest waiting ticket has waited, in milliseconds.
+	OldestMs int64 `json:"oldest_ms,omitzero"`
+	// The number of players on those tickets.
+	Players int64 `json:"players,omitzero"`
+	// The name of the pool.
+	Pool string `json:"pool"`
+	// The number of tickets that are waiting for a match.
+	Tickets int64 `json:"tickets,omitzero"`
+	// The number of lobbies that are waiting for backfill from this pool.
+	Vacancies int64 `json:"vacancies,omitzero"`
+	// How long a new ticket can expect to wait, in milliseconds, estimated from recent matches. Absent if the pool
+	// has had no match in the last 10 minutes.
+	WaitMs *int64 `json:"wait_ms,omitzero"`
+}
+
 type Presence struct {
 	// The activity of the user's highest-priority claim that has one.
 	Activity json.RawMessage `json:"activity,omitzero"`
@@ -2289,6 +2318,8 @@ type QueueClaimReply struct {
 	Tickets []Ticket `json:"tickets,omitzero"`
 	// When the lease expires, in Unix milliseconds.
 	Until int64 `json:"until,omitzero"`
+	// Up to 100 lobbies that are waiting for backfill, longest wait first. They are not leased.
+	Vacancies []Vacancy `json:"vacancies,omitzero"`
 }
 
 // QueueCommitReply identifies the lobby of a new match.
@@ -3049,8 +3080,13 @@ type Subscription struct {
 type Ticket struct {
 	// The ticket's matchmaking attributes. Returned only by `queue.claim`.
 	Attributes json.RawMessage `json:"attributes,omitzero"`
+	// The IDs of other tickets that this one should not be matched with, because one user has blocked another.
+	// Returned only by `queue.claim`.
+	Avoid []int64 `json:"avoid,omitzero"`
 	// The ticket ID.
 	ID int64 `json:"id"`
+	// Each user on the ticket, with their own attributes. Returned only by `queue.claim`.
+	Members []TicketMember `json:"members,omitzero"`
 	// The room ID of the party, if the ticket is for a party.
 	Party string `json:"party,omitzero"`
 	// The pool that the ticket belongs to.
@@ -3070,13 +3106,27 @@ type Ticket struct {
 	State string `json:"state"`
 	// The seat type (team) assigned to the ticket's users in the match.
 	Type string `json:"type,omitzero"`
+	// Why the built-in matcher cannot match this ticket before it expires: `ping` (the latency to every region is
+	// too high), `party` (the party is larger than a team) or `pool` (the pool is no longer configured). Absent
+	// otherwise.
+	Unmatchable string `json:"unmatchable,omitzero"`
 	// When the ticket expires if it has no match, in Unix milliseconds.
 	Until int64 `json:"until"`
 	// The users on the ticket.
 	Users []string `json:"users"`
 }
 
+// TicketMember is one user on a ticket.
+type TicketMember struct {
+	// The user's matchmaking attributes. For a member of a party, these are the attributes in their token.
+	Attributes json.RawMessage `json:"attributes,omitzero"`
+	// The user ID.
+	User string `json:"user"`
+}
+
 type TicketPick struct {
+	// The lease that holds this ticket, if it differs from the commit's `claim`. One match can combine any leases.
+	Claim int64 `json:"claim,omitzero"`
 	// The ticket ID.
 	ID int64 `json:"id"`
 	// The seat type (team) for the ticket's users.
@@ -3158,6 +3208,20 @@ type UserRequest struct {
 	// acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm, the request
 	// fails with a retryable error.
 	Linearizable bool `json:"-"`
+}
+
+// Vacancy is a match's lobby that is waiting for backfill.
+type Vacancy struct {
+	// The number of players that the lobby accepts.
+	Free int64 `json:"free"`
+	// The players who have a seat, each with the attributes of their ticket that the pool's rules use.
+	Players []TicketMember `json:"players,omitzero"`
+	// The region of the match.
+	Region string `json:"region,omitzero"`
+	// The room ID of the lobby.
+	Room string `json:"room"`
+	// The free seats of each seat type.
+	Types []FreeSeats `json:"types,omitzero"`
 }
 
 // WebpushKeyReply holds the server's Web Push key.

@@ -108,6 +108,7 @@ const IDEMPOTENT = [
 	"lobby.mine",
 	"queue.join",
 	"queue.leave",
+	"queue.status",
 	"pins"
 ];
 const DEDUPLICATED = [

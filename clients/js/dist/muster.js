@@ -123,6 +123,7 @@ const IDEMPOTENT = [
 	"lobby.mine",
 	"queue.join",
 	"queue.leave",
+	"queue.status",
 	"pins"
 ];
 const DEDUPLICATED = [

@@ -416,6 +416,14 @@ var Operations = class {
 			]
 		}, request, options);
 	}
+	poolStatus(pool, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/pools/{pool}",
+			args: [pool],
+			asUser: true
+		}, void 0, options);
+	}
 	claimTickets(pool, request, options) {
 		return this.call({
 			method: "POST",

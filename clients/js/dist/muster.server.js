@@ -501,6 +501,15 @@ var Operations = class {
 			]
 		}, request, options);
 	}
+	/** Get a pool's length and expected wait. */
+	poolStatus(pool, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/pools/{pool}",
+			args: [pool],
+			asUser: true
+		}, void 0, options);
+	}
 	/**
 	* Lease tickets to your own matchmaker. Returns the pool's oldest tickets. No other caller receives them for
 	* 60 seconds.

@@ -101,6 +101,8 @@ export interface Commands {
   queueJoin(params: wire.QueueJoin, options?: { signal?: AbortSignal }): Promise<wire.Ticket>;
   /** Cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
   queueLeave(params: wire.QueueLeave, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  /** Returns the length of a pool's queue and the expected wait. */
+  queueStatus(params: wire.QueueStatus, options?: { signal?: AbortSignal }): Promise<wire.PoolStatus>;
   /** Pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing. */
   pin(params: Omit<wire.Pin, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Unpins a message. It requires the same role as `pin`. Unpinning a message that is not pinned changes nothing. */
@@ -111,5 +113,5 @@ export interface Commands {
 
 // The commands above, by their retry rule.
 export const NOT_RETRIED = ["ping", "status", "claim", "claim.end", "audience", "room.window", "contact", "contacts", "block", "ack", "notify_when", "device", "history", "room.members", "read", "conversations", "conversation", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
-export const IDEMPOTENT = ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave", "pins"] as const;
+export const IDEMPOTENT = ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave", "queue.status", "pins"] as const;
 export const DEDUPLICATED = ["publish", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "pin", "unpin"] as const;

@@ -78,6 +78,7 @@ export interface Command {
   "queue.claim"?: QueueClaim;
   "queue.commit"?: QueueCommit;
   "queue.release"?: QueueRelease;
+  "queue.status"?: QueueStatus;
   pin?: Pin;
   unpin?: Unpin;
   pins?: Pins;
@@ -151,6 +152,7 @@ export interface Reply {
   "queue.claim"?: QueueClaimReply;
   "queue.commit"?: QueueCommitReply;
   "queue.release"?: Empty;
+  "queue.status"?: PoolStatus;
   pin?: Empty;
   unpin?: Empty;
   pins?: PinsReply;
@@ -878,6 +880,56 @@ export interface Ticket {
   attributes?: unknown;
   /** The ticket's latency to each region, in milliseconds. Returned only by `queue.claim`. */
   regions?: unknown;
+  /** Each user on the ticket, with their own attributes. Returned only by `queue.claim`. */
+  members?: TicketMember[];
+  /** Why the built-in matcher cannot match this ticket before it expires: `ping` (the latency to every region is too high), `party` (the party is larger than a team) or `pool` (the pool is no longer configured). Absent otherwise. */
+  unmatchable?: string;
+  /** The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned only by `queue.claim`. */
+  avoid?: number[];
+}
+
+/** TicketMember is one user on a ticket. */
+export interface TicketMember {
+  /** The user ID. */
+  user: string;
+  /** The user's matchmaking attributes. For a member of a party, these are the attributes in their token. */
+  attributes?: unknown;
+}
+
+/** QueueStatus returns the length of a pool's queue and the expected wait. */
+export interface QueueStatus {
+  /** The name of a matchmaking pool that is configured on the server. */
+  pool: string;
+}
+
+/** PoolStatus describes the queue of a matchmaking pool. */
+export interface PoolStatus {
+  /** The name of the pool. */
+  pool: string;
+  /** The number of tickets that are waiting for a match. */
+  tickets?: number;
+  /** The number of players on those tickets. */
+  players?: number;
+  /** How long a new ticket can expect to wait, in milliseconds, estimated from recent matches. Absent if the pool has had no match in the last 10 minutes. */
+  wait_ms?: number;
+  /** How long the oldest waiting ticket has waited, in milliseconds. */
+  oldest_ms?: number;
+  /** The number of lobbies that are waiting for backfill from this pool. */
+  vacancies?: number;
+}
+
+/** Vacancy is a match's lobby that is waiting for backfill. */
+export interface Vacancy {
+  /** The room ID of the lobby. */
+  room: string;
+  /** The region of the match. */
+  region?: string;
+  /** The number of players that the lobby accepts. */
+  free: number;
+  /** The free seats of each seat type. */
+  types?: FreeSeats[];
+  /** The players who have a seat, each with the attributes of their ticket that the pool's rules use. */
+  players?: TicketMember[];
 }
 
 /** QueueClaim leases the oldest tickets of a pool to your own matchmaker for 60 seconds. Only your backend can call it. */
@@ -898,6 +950,8 @@ export interface QueueClaimReply {
   until?: number;
   /** The leased tickets. */
   tickets?: Ticket[];
+  /** Up to 100 lobbies that are waiting for backfill, longest wait first. They are not leased. */
+  vacancies?: Vacancy[];
 }
 
 /** QueueCommit creates one match from some of the tickets leased with `queue.claim`. Only your backend can call it. */
@@ -912,6 +966,8 @@ export interface QueueCommit {
   region?: string;
   /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
   client_id?: string;
+  /** The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's. */
+  room?: string;
 }
 
 /** TicketPick assigns a ticket to a match. */
@@ -920,6 +976,8 @@ export interface TicketPick {
   id: number;
   /** The seat type (team) for the ticket's users. */
   type?: string;
+  /** The lease that holds this ticket, if it differs from the commit's `claim`. One match can combine any leases. */
+  claim?: number;
 }
 
 /** QueueCommitReply identifies the lobby of a new match. */

@@ -2314,6 +2314,32 @@ components:
           description: The value of `skip` for the next page. Absent on the last page.
           type: integer
       type: object
+    muster.v1.PoolStatus:
+      additionalProperties: true
+      description: PoolStatus describes the queue of a matchmaking pool.
+      properties:
+        oldest_ms:
+          description: How long the oldest waiting ticket has waited, in milliseconds.
+          type: integer
+        players:
+          description: The number of players on those tickets.
+          type: integer
+        pool:
+          description: The name of the pool.
+          type: string
+        tickets:
+          description: The number of tickets that are waiting for a match.
+          type: integer
+        vacancies:
+          description: The number of lobbies that are waiting for backfill from this pool.
+          type: integer
+        wait_ms:
+          description: How long a new ticket can expect to wait, in milliseconds, estimated from recent matches. Absent if the pool has had no match in the last 10 minutes.
+          type: integer
+          x-zero-counts: true
+      required:
+        - pool
+      type: object
     muster.v1.QueueClaimReply:
       additionalProperties: true
       description: QueueClaimReply holds the tickets leased to your matchmaker.
@@ -2329,6 +2355,11 @@ components:
         until:
           description: When the lease expires, in Unix milliseconds.
           type: integer
+        vacancies:
+          description: Up to 100 lobbies that are waiting for backfill, longest wait first. They are not leased.
+          items:
+            $ref: "#/components/schemas/muster.v1.Vacancy"
+          type: array
       type: object
     muster.v1.QueueCommitReply:
       additionalProperties: true
@@ -2814,9 +2845,19 @@ components:
       properties:
         attributes:
           description: The ticket's matchmaking attributes. Returned only by `queue.claim`.
+        avoid:
+          description: The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned only by `queue.claim`.
+          items:
+            type: integer
+          type: array
         id:
           description: The ticket ID.
           type: integer
+        members:
+          description: Each user on the ticket, with their own attributes. Returned only by `queue.claim`.
+          items:
+            $ref: "#/components/schemas/muster.v1.TicketMember"
+          type: array
         party:
           description: The room ID of the party, if the ticket is for a party.
           type: string
@@ -2843,6 +2884,9 @@ components:
         type:
           description: The seat type (team) assigned to the ticket's users in the match.
           type: string
+        unmatchable:
+          description: "Why the built-in matcher cannot match this ticket before it expires: `ping` (the latency to every region is too high), `party` (the party is larger than a team) or `pool` (the pool is no longer configured). Absent otherwise."
+          type: string
         until:
           description: When the ticket expires if it has no match, in Unix milliseconds.
           type: integer
@@ -2859,6 +2903,18 @@ components:
         - since
         - until
       type: object
+    muster.v1.TicketMember:
+      additionalProperties: true
+      description: TicketMember is one user on a ticket.
+      properties:
+        attributes:
+          description: The user's matchmaking attributes. For a member of a party, these are the attributes in their token.
+        user:
+          description: The user ID.
+          type: string
+      required:
+        - user
+      type: object
     muster.v1.Ticks:
       additionalProperties: true
       description: Ticks summarizes the delivery and read receipts of a room with up to 100 members. It covers all other members who share their receipts with this user. Within an epoch, the offsets only increase.
@@ -2872,6 +2928,33 @@ components:
         room:
           description: The room ID.
           type: string
+      type: object
+    muster.v1.Vacancy:
+      additionalProperties: true
+      description: Vacancy is a match's lobby that is waiting for backfill.
+      properties:
+        free:
+          description: The number of players that the lobby accepts.
+          type: integer
+        players:
+          description: The players who have a seat, each with the attributes of their ticket that the pool's rules use.
+          items:
+            $ref: "#/components/schemas/muster.v1.TicketMember"
+          type: array
+        region:
+          description: The region of the match.
+          type: string
+        room:
+          description: The room ID of the lobby.
+          type: string
+        types:
+          description: The free seats of each seat type.
+          items:
+            $ref: "#/components/schemas/muster.v1.FreeSeats"
+          type: array
+      required:
+        - room
+        - free
       type: object
     muster.v1.WebpushKeyReply:
       additionalProperties: true
@@ -4793,6 +4876,60 @@ paths:
       summary: List online users
       tags:
         - presence
+  /v1/pools/{pool}:
+    get:
+      operationId: pool-status
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The name of a matchmaking pool that is configured with --pools.
+          in: path
+          name: pool
+          required: true
+          schema:
+            description: The name of a matchmaking pool that is configured with --pools.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.PoolStatus"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Get a pool's length and expected wait
+      tags:
+        - matchmaking
   /v1/pools/{pool}/claim:
     post:
       description: Returns the pool's oldest tickets. No other caller receives them for 60 seconds.
@@ -4900,12 +5037,18 @@ paths:
                 region:
                   description: The region of the match, if any. It must be one of the pool's regions.
                   type: string
+                room:
+                  description: The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's.
+                  type: string
                 tickets:
                   description: The tickets that form the match.
                   items:
                     additionalProperties: false
                     description: TicketPick assigns a ticket to a match.
                     properties:
+                      claim:
+                        description: The lease that holds this ticket, if it differs from the commit's `claim`. One match can combine any leases.
+                        type: integer
                       id:
                         description: The ticket ID.
                         type: integer

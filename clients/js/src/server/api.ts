@@ -224,6 +224,11 @@ export abstract class Operations {
     return this.call({ method: "GET", path: "/v1/online", query: ["prefix", "cursor", "limit"] }, request, options);
   }
 
+  /** Get a pool's length and expected wait. */
+  poolStatus(pool: string, options?: CallOptions): Promise<PoolStatus> {
+    return this.call({ method: "GET", path: "/v1/pools/{pool}", args: [pool], asUser: true }, undefined, options);
+  }
+
   /**
    * Lease tickets to your own matchmaker. Returns the pool's oldest tickets. No other caller receives them for
    * 60 seconds.
@@ -811,6 +816,11 @@ export interface CommitMatchRequest {
   client_id?: string;
   /** The region of the match, if any. It must be one of the pool's regions. */
   region?: string;
+  /**
+   * The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new
+   * lobby's.
+   */
+  room?: string;
   /** The tickets that form the match. */
   tickets: TicketPick[];
 }
@@ -2069,6 +2079,25 @@ export interface PinsRequest {
   skip?: number;
 }
 
+/** PoolStatus describes the queue of a matchmaking pool. */
+export interface PoolStatus {
+  /** How long the oldest waiting ticket has waited, in milliseconds. */
+  oldest_ms?: number;
+  /** The number of players on those tickets. */
+  players?: number;
+  /** The name of the pool. */
+  pool: string;
+  /** The number of tickets that are waiting for a match. */
+  tickets?: number;
+  /** The number of lobbies that are waiting for backfill from this pool. */
+  vacancies?: number;
+  /**
+   * How long a new ticket can expect to wait, in milliseconds, estimated from recent matches. Absent if the pool
+   * has had no match in the last 10 minutes.
+   */
+  wait_ms?: number;
+}
+
 export interface Presence {
   /** The activity of the user's highest-priority claim that has one. */
   activity?: unknown;
@@ -2186,6 +2215,8 @@ export interface QueueClaimReply {
   tickets?: Ticket[];
   /** When the lease expires, in Unix milliseconds. */
   until?: number;
+  /** Up to 100 lobbies that are waiting for backfill, longest wait first. They are not leased. */
+  vacancies?: Vacancy[];
 }
 
 /** QueueCommitReply identifies the lobby of a new match. */
@@ -3061,8 +3092,15 @@ export interface Subscription {
 export interface Ticket {
   /** The ticket's matchmaking attributes. Returned only by `queue.claim`. */
   attributes?: unknown;
+  /**
+   * The IDs of other tickets that this one should not be matched with, because one user has blocked another.
+   * Returned only by `queue.claim`.
+   */
+  avoid?: number[];
   /** The ticket ID. */
   id: number;
+  /** Each user on the ticket, with their own attributes. Returned only by `queue.claim`. */
+  members?: TicketMember[];
   /** The room ID of the party, if the ticket is for a party. */
   party?: string;
   /** The pool that the ticket belongs to. */
@@ -3084,13 +3122,29 @@ export interface Ticket {
   state: string;
   /** The seat type (team) assigned to the ticket's users in the match. */
   type?: string;
+  /**
+   * Why the built-in matcher cannot match this ticket before it expires: `ping` (the latency to every region is
+   * too high), `party` (the party is larger than a team) or `pool` (the pool is no longer configured). Absent
+   * otherwise.
+   */
+  unmatchable?: string;
   /** When the ticket expires if it has no match, in Unix milliseconds. */
   until: number;
   /** The users on the ticket. */
   users: string[];
 }
 
+/** TicketMember is one user on a ticket. */
+export interface TicketMember {
+  /** The user's matchmaking attributes. For a member of a party, these are the attributes in their token. */
+  attributes?: unknown;
+  /** The user ID. */
+  user: string;
+}
+
 export interface TicketPick {
+  /** The lease that holds this ticket, if it differs from the commit's `claim`. One match can combine any leases. */
+  claim?: number;
   /** The ticket ID. */
   id: number;
   /** The seat type (team) for the ticket's users. */
@@ -3177,6 +3231,20 @@ export interface UserRequest {
    * fails with a retryable error.
    */
   linearizable?: boolean;
+}
+
+/** Vacancy is a match's lobby that is waiting for backfill. */
+export interface Vacancy {
+  /** The number of players that the lobby accepts. */
+  free: number;
+  /** The players who have a seat, each with the attributes of their ticket that the pool's rules use. */
+  players?: TicketMember[];
+  /** The region of the match. */
+  region?: string;
+  /** The room ID of the lobby. */
+  room: string;
+  /** The free seats of each seat type. */
+  types?: FreeSeats[];
 }
 
 /** WebpushKeyReply holds the server's Web Push key. */

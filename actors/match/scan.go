@@ -1,0 +1,93 @@
+package match
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+)
+
+// The rows and messages of one step must fit one proposal. These bounds are approximate.
+const (
+	writesPerStep = 500
+	bytesPerStep  = 256 << 10
+)
+
+// scan is a pass over all tickets that is in progress. It ends the expired tickets, searches the others once, and
+// creates the matches that it has found. A long queue needs many steps for that, and each continues where the last one
+// stopped, so draining a queue costs one search. A scan is safe to lose.
+type scan struct {
+	running   bool
+	unchecked []*ticket // may have expired
+	searched  bool
+	matches   []candidate // found but not created yet
+}
+
+// scanTickets starts a scan or continues it.
+func (s *step) scanTickets() {
+	if !s.scan.running {
+		s.scan, s.scannedAt = scan{running: true, unchecked: s.tickets.items}, s.now
+	}
+	if s.nextScan = s.now + 1; s.checkTickets() && s.createMatches() {
+		s.scan, s.nextScan = scan{}, s.scannedAt+scanEvery
+		if s.scannedAt != s.now { // tickets may have arrived during the scan
+			s.scheduleScan()
+		}
+	}
+}
+
+// hasRoom reports whether the step can take on more writes. bytes is the size of the tickets that it would write.
+func (s *step) hasRoom(bytes int) bool {
+	n := len(s.out.Writes) + len(s.out.Messages)
+	s.scanBytes += bytes
+	return n == 0 || n < writesPerStep && s.scanBytes <= bytesPerStep
+}
+
+// checkTickets ends the expired tickets, and reports whether it has seen all of them.
+func (s *step) checkTickets() bool {
+	for ; len(s.scan.unchecked) > 0; s.scan.unchecked = s.scan.unchecked[1:] {
+		t := s.scan.unchecked[0]
+		if !s.hasRoom(0) {
+			return false
+		}
+		if !t.removed {
+			s.expireTicket(t)
+		}
+		if !t.removed && t.matchable(s.now) {
+			s.reviewUnmatchable(t)
+		}
+	}
+	return true
+}
+
+// createMatches reports whether it has created all matches of the scan. It skips a match if one of its tickets has
+// changed since the search.
+func (s *step) createMatches() bool {
+	if !s.scan.searched && s.pool != nil && !s.pool.Outside {
+		s.scan.searched, s.scan.matches = true, s.findMatches()
+	}
+	changed := func(t *ticket) bool { return !t.planned || !t.matchable(s.now) }
+	for ; len(s.scan.matches) > 0; s.scan.matches = s.scan.matches[1:] {
+		m, bytes := s.scan.matches[0], 0
+		if slices.ContainsFunc(m.tickets, changed) {
+			continue
+		}
+		for _, t := range m.tickets {
+			bytes += proto.Size(t.Ticket)
+		}
+		if !s.hasRoom(bytes) {
+			return false
+		}
+		s.createMatch(m)
+	}
+	return true
+}
+
+func (s *step) findMatches() []candidate {
+	free := make([]*ticket, 0, s.tickets.waiting.tickets)
+	for t := range s.tickets.all() {
+		if t.planned = t.matchable(s.now); t.planned {
+			free = append(free, t)
+		}
+	}
+	return slices.Collect(s.pool.matches(s.now, free))
+}
