@@ -37,6 +37,10 @@ var rules = map[string]rule{
 		module:     []string{"actors/core", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
+	"actors/erasure": {
+		module:     []string{"actors/core"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	"actors/notify": {
 		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
@@ -373,7 +377,7 @@ func refuse(dir, imp string, r rule) string {
 func pure(dir string) bool {
 	return allowed(dir, []string{
 		"actors/core", "actors/kernel", "actors/presence", "actors/occupancy", "actors/chat", "actors/conversations",
-		"actors/notify", "actors/lobby", "actors/directory", "actors/match",
+		"actors/notify", "actors/lobby", "actors/directory", "actors/match", "actors/erasure",
 	}) || dir == "edge/request"
 }
 

@@ -7716,6 +7716,7 @@ type Ask struct {
 	//	*Ask_Channels
 	//	*Ask_Trigger
 	//	*Ask_Erased
+	//	*Ask_Settle
 	//	*Ask_Lobby
 	//	*Ask_Find
 	//	*Ask_Party
@@ -7930,6 +7931,15 @@ func (x *Ask) GetErased() *Erased {
 	return nil
 }
 
+func (x *Ask) GetSettle() *Settle {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Settle); ok {
+			return x.Settle
+		}
+	}
+	return nil
+}
+
 func (x *Ask) GetLobby() string {
 	if x != nil {
 		if x, ok := x.What.(*Ask_Lobby); ok {
@@ -8061,6 +8071,10 @@ type Ask_Erased struct {
 	Erased *Erased `protobuf:"bytes,30,opt,name=erased,proto3,oneof"`
 }
 
+type Ask_Settle struct {
+	Settle *Settle `protobuf:"bytes,75,opt,name=settle,proto3,oneof"`
+}
+
 type Ask_Lobby struct {
 	Lobby string `protobuf:"bytes,31,opt,name=lobby,proto3,oneof"` // how it stands and why, as JSON
 }
@@ -8120,6 +8134,8 @@ func (*Ask_Channels) isAsk_What() {}
 func (*Ask_Trigger) isAsk_What() {}
 
 func (*Ask_Erased) isAsk_What() {}
+
+func (*Ask_Settle) isAsk_What() {}
 
 func (*Ask_Lobby) isAsk_What() {}
 
@@ -8602,6 +8618,59 @@ func (x *Erased) GetMessages() bool {
 	return false
 }
 
+// Settle asks a shard to finish its part of earlier erasures and deletions now. Repeat it while the answer has more.
+type Settle struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`       // the same in each repetition
+	Sweep         bool                   `protobuf:"varint,2,opt,name=sweep,proto3" json:"sweep,omitempty"` // also sweep the shard's rows; request this once all shards have settled without it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Settle) Reset() {
+	*x = Settle{}
+	mi := &file_actors_link_link_proto_msgTypes[81]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Settle) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Settle) ProtoMessage() {}
+
+func (x *Settle) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[81]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Settle.ProtoReflect.Descriptor instead.
+func (*Settle) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+}
+
+func (x *Settle) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Settle) GetSweep() bool {
+	if x != nil {
+		return x.Sweep
+	}
+	return false
+}
+
 // Vapid asks VapidShard for the cluster's key of Web Push.
 type Vapid struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8612,7 +8681,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8624,7 +8693,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8637,7 +8706,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -8657,7 +8726,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8669,7 +8738,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8682,7 +8751,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -8711,7 +8780,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8723,7 +8792,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8736,7 +8805,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -8772,7 +8841,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8784,7 +8853,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8797,7 +8866,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Consent) GetBy() string {
@@ -8833,7 +8902,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8845,7 +8914,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8858,7 +8927,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Party) GetRoom() string {
@@ -8892,7 +8961,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8904,7 +8973,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8917,7 +8986,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Companion) GetUser() string {
@@ -8945,7 +9014,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8957,7 +9026,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8970,7 +9039,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Naming) GetUser() string {
@@ -8999,7 +9068,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9011,7 +9080,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9024,7 +9093,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -9059,7 +9128,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9071,7 +9140,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9084,7 +9153,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -9119,7 +9188,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9131,7 +9200,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9144,7 +9213,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -9179,7 +9248,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9191,7 +9260,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9204,7 +9273,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -9239,7 +9308,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9251,7 +9320,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9264,7 +9333,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -9341,7 +9410,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9353,7 +9422,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9366,7 +9435,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -9400,7 +9469,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9412,7 +9481,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9425,7 +9494,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Explain) GetUser() string {
@@ -9474,7 +9543,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9486,7 +9555,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9499,7 +9568,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -10309,7 +10378,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\xae\b\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\xdd\b\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -10330,7 +10399,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x127\n" +
 	"\bchannels\x18Z \x01(\v2\x19.muster.link.ChannelQueryH\x00R\bchannels\x125\n" +
 	"\atrigger\x18[ \x01(\v2\x19.muster.link.ChannelEventH\x00R\atrigger\x12-\n" +
-	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12\x16\n" +
+	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12-\n" +
+	"\x06settle\x18K \x01(\v2\x13.muster.link.SettleH\x00R\x06settle\x12\x16\n" +
 	"\x05lobby\x18\x1f \x01(\tH\x00R\x05lobby\x12'\n" +
 	"\x04find\x18( \x01(\v2\x11.muster.link.FindH\x00R\x04find\x12*\n" +
 	"\x05party\x18< \x01(\v2\x12.muster.link.PartyH\x00R\x05party\x12*\n" +
@@ -10371,7 +10441,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05guest\x18\x04 \x01(\bR\x05guest\"8\n" +
 	"\x06Erased\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1a\n" +
-	"\bmessages\x18\x02 \x01(\bR\bmessages\"!\n" +
+	"\bmessages\x18\x02 \x01(\bR\bmessages\".\n" +
+	"\x06Settle\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
+	"\x05sweep\x18\x02 \x01(\bR\x05sweep\"!\n" +
 	"\x05Vapid\x12\x18\n" +
 	"\aprivate\x18\x01 \x01(\bR\aprivate\"<\n" +
 	"\bVapidKey\x12\x16\n" +
@@ -10524,7 +10597,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 97)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 98)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                // 0: muster.link.Code
 	(Cause)(0),               // 1: muster.link.Cause
@@ -10609,29 +10682,30 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Counted)(nil),          // 80: muster.link.Counted
 	(*Bearer)(nil),           // 81: muster.link.Bearer
 	(*Erased)(nil),           // 82: muster.link.Erased
-	(*Vapid)(nil),            // 83: muster.link.Vapid
-	(*VapidKey)(nil),         // 84: muster.link.VapidKey
-	(*Viewers)(nil),          // 85: muster.link.Viewers
-	(*Consent)(nil),          // 86: muster.link.Consent
-	(*Party)(nil),            // 87: muster.link.Party
-	(*Companion)(nil),        // 88: muster.link.Companion
-	(*Naming)(nil),           // 89: muster.link.Naming
-	(*Sights)(nil),           // 90: muster.link.Sights
-	(*ContactsPage)(nil),     // 91: muster.link.ContactsPage
-	(*EventsPage)(nil),       // 92: muster.link.EventsPage
-	(*LettersPage)(nil),      // 93: muster.link.LettersPage
-	(*Event)(nil),            // 94: muster.link.Event
-	(*OnlinePage)(nil),       // 95: muster.link.OnlinePage
-	(*Explain)(nil),          // 96: muster.link.Explain
-	(*Answer)(nil),           // 97: muster.link.Answer
-	nil,                      // 98: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),     // 99: muster.v1.Command
-	(*wire.Reply)(nil),       // 100: muster.v1.Reply
-	(*wire.Push)(nil),        // 101: muster.v1.Push
-	(*wire.ListedLobby)(nil), // 102: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),   // 103: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),    // 104: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),   // 105: muster.v1.LobbyPage
+	(*Settle)(nil),           // 83: muster.link.Settle
+	(*Vapid)(nil),            // 84: muster.link.Vapid
+	(*VapidKey)(nil),         // 85: muster.link.VapidKey
+	(*Viewers)(nil),          // 86: muster.link.Viewers
+	(*Consent)(nil),          // 87: muster.link.Consent
+	(*Party)(nil),            // 88: muster.link.Party
+	(*Companion)(nil),        // 89: muster.link.Companion
+	(*Naming)(nil),           // 90: muster.link.Naming
+	(*Sights)(nil),           // 91: muster.link.Sights
+	(*ContactsPage)(nil),     // 92: muster.link.ContactsPage
+	(*EventsPage)(nil),       // 93: muster.link.EventsPage
+	(*LettersPage)(nil),      // 94: muster.link.LettersPage
+	(*Event)(nil),            // 95: muster.link.Event
+	(*OnlinePage)(nil),       // 96: muster.link.OnlinePage
+	(*Explain)(nil),          // 97: muster.link.Explain
+	(*Answer)(nil),           // 98: muster.link.Answer
+	nil,                      // 99: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),     // 100: muster.v1.Command
+	(*wire.Reply)(nil),       // 101: muster.v1.Reply
+	(*wire.Push)(nil),        // 102: muster.v1.Push
+	(*wire.ListedLobby)(nil), // 103: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),   // 104: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),    // 105: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),   // 106: muster.v1.LobbyPage
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -10664,7 +10738,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	56,  // 27: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	61,  // 28: muster.link.Down.room:type_name -> muster.link.RoomReply
 	62,  // 29: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	97,  // 30: muster.link.Down.answer:type_name -> muster.link.Answer
+	98,  // 30: muster.link.Down.answer:type_name -> muster.link.Answer
 	24,  // 31: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	17,  // 32: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	49,  // 33: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -10690,14 +10764,14 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	20,  // 53: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	21,  // 54: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	15,  // 55: muster.link.Act.import:type_name -> muster.link.Import
-	99,  // 56: muster.link.Act.command:type_name -> muster.v1.Command
+	100, // 56: muster.link.Act.command:type_name -> muster.v1.Command
 	23,  // 57: muster.link.Act.ack:type_name -> muster.link.DeviceAck
-	85,  // 58: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	88,  // 59: muster.link.Act.party:type_name -> muster.link.Companion
+	86,  // 58: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	89,  // 59: muster.link.Act.party:type_name -> muster.link.Companion
 	0,   // 60: muster.link.Acted.code:type_name -> muster.link.Code
 	19,  // 61: muster.link.Acted.published:type_name -> muster.link.Published
 	16,  // 62: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	100, // 63: muster.link.Acted.reply:type_name -> muster.v1.Reply
+	101, // 63: muster.link.Acted.reply:type_name -> muster.v1.Reply
 	16,  // 64: muster.link.Import.rows:type_name -> muster.link.ContactRow
 	16,  // 65: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
 	26,  // 66: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
@@ -10737,53 +10811,54 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	60,  // 100: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
 	60,  // 101: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	60,  // 102: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	101, // 103: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	101, // 104: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
-	101, // 105: muster.link.Following.push:type_name -> muster.v1.Push
+	102, // 103: muster.link.RoomSaid.push:type_name -> muster.v1.Push
+	102, // 104: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	102, // 105: muster.link.Following.push:type_name -> muster.v1.Push
 	0,   // 106: muster.link.Following.code:type_name -> muster.link.Code
 	69,  // 107: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	102, // 108: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	103, // 109: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	103, // 108: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	104, // 109: muster.link.Find.list:type_name -> muster.v1.LobbyList
 	71,  // 110: muster.link.Find.quick:type_name -> muster.link.Quick
-	104, // 111: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	105, // 112: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	95,  // 113: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	96,  // 114: muster.link.Ask.explain:type_name -> muster.link.Explain
-	91,  // 115: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	92,  // 116: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	93,  // 117: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	90,  // 118: muster.link.Ask.sights:type_name -> muster.link.Sights
-	89,  // 119: muster.link.Ask.naming:type_name -> muster.link.Naming
-	86,  // 120: muster.link.Ask.consent:type_name -> muster.link.Consent
-	83,  // 121: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	105, // 111: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	106, // 112: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	96,  // 113: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	97,  // 114: muster.link.Ask.explain:type_name -> muster.link.Explain
+	92,  // 115: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	93,  // 116: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	94,  // 117: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	91,  // 118: muster.link.Ask.sights:type_name -> muster.link.Sights
+	90,  // 119: muster.link.Ask.naming:type_name -> muster.link.Naming
+	87,  // 120: muster.link.Ask.consent:type_name -> muster.link.Consent
+	84,  // 121: muster.link.Ask.vapid:type_name -> muster.link.Vapid
 	74,  // 122: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
 	73,  // 123: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
 	82,  // 124: muster.link.Ask.erased:type_name -> muster.link.Erased
-	70,  // 125: muster.link.Ask.find:type_name -> muster.link.Find
-	87,  // 126: muster.link.Ask.party:type_name -> muster.link.Party
-	77,  // 127: muster.link.Ask.relay:type_name -> muster.link.Relay
-	81,  // 128: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	79,  // 129: muster.link.Ask.census:type_name -> muster.link.Census
-	97,  // 130: muster.link.Relay.answer:type_name -> muster.link.Answer
-	78,  // 131: muster.link.Relay.post:type_name -> muster.link.Post
-	79,  // 132: muster.link.Relay.census:type_name -> muster.link.Census
-	0,   // 133: muster.link.Answer.code:type_name -> muster.link.Code
-	44,  // 134: muster.link.Answer.rows:type_name -> muster.link.Row
-	98,  // 135: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	16,  // 136: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	94,  // 137: muster.link.Answer.events:type_name -> muster.link.Event
-	85,  // 138: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	84,  // 139: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	72,  // 140: muster.link.Answer.found:type_name -> muster.link.Found
-	88,  // 141: muster.link.Answer.party:type_name -> muster.link.Companion
-	75,  // 142: muster.link.Answer.channels:type_name -> muster.link.Channel
-	48,  // 143: muster.link.Answer.self:type_name -> muster.link.SelfView
-	80,  // 144: muster.link.Answer.counted:type_name -> muster.link.Counted
-	145, // [145:145] is the sub-list for method output_type
-	145, // [145:145] is the sub-list for method input_type
-	145, // [145:145] is the sub-list for extension type_name
-	145, // [145:145] is the sub-list for extension extendee
-	0,   // [0:145] is the sub-list for field type_name
+	83,  // 125: muster.link.Ask.settle:type_name -> muster.link.Settle
+	70,  // 126: muster.link.Ask.find:type_name -> muster.link.Find
+	88,  // 127: muster.link.Ask.party:type_name -> muster.link.Party
+	77,  // 128: muster.link.Ask.relay:type_name -> muster.link.Relay
+	81,  // 129: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	79,  // 130: muster.link.Ask.census:type_name -> muster.link.Census
+	98,  // 131: muster.link.Relay.answer:type_name -> muster.link.Answer
+	78,  // 132: muster.link.Relay.post:type_name -> muster.link.Post
+	79,  // 133: muster.link.Relay.census:type_name -> muster.link.Census
+	0,   // 134: muster.link.Answer.code:type_name -> muster.link.Code
+	44,  // 135: muster.link.Answer.rows:type_name -> muster.link.Row
+	99,  // 136: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	16,  // 137: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	95,  // 138: muster.link.Answer.events:type_name -> muster.link.Event
+	86,  // 139: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	85,  // 140: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	72,  // 141: muster.link.Answer.found:type_name -> muster.link.Found
+	89,  // 142: muster.link.Answer.party:type_name -> muster.link.Companion
+	75,  // 143: muster.link.Answer.channels:type_name -> muster.link.Channel
+	48,  // 144: muster.link.Answer.self:type_name -> muster.link.SelfView
+	80,  // 145: muster.link.Answer.counted:type_name -> muster.link.Counted
+	146, // [146:146] is the sub-list for method output_type
+	146, // [146:146] is the sub-list for method input_type
+	146, // [146:146] is the sub-list for extension type_name
+	146, // [146:146] is the sub-list for extension extendee
+	0,   // [0:146] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -10890,6 +10965,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Channels)(nil),
 		(*Ask_Trigger)(nil),
 		(*Ask_Erased)(nil),
+		(*Ask_Settle)(nil),
 		(*Ask_Lobby)(nil),
 		(*Ask_Find)(nil),
 		(*Ask_Party)(nil),
@@ -10909,7 +10985,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   97,
+			NumMessages:   98,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

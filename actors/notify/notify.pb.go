@@ -214,6 +214,7 @@ type Teaser struct {
 	From          string                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
 	Preview       string                 `protobuf:"bytes,3,opt,name=preview,proto3" json:"preview,omitempty"`
 	Mention       bool                   `protobuf:"varint,4,opt,name=mention,proto3" json:"mention,omitempty"`
+	At            int64                  `protobuf:"varint,75,opt,name=at,proto3" json:"at,omitempty"`     // when the message was sent; 0 from an earlier release
 	Class         string                 `protobuf:"bytes,5,opt,name=class,proto3" json:"class,omitempty"` // this field and the following ones are only for outbox entries
 	ClientId      string                 `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	Expires       int64                  `protobuf:"varint,7,opt,name=expires,proto3" json:"expires,omitempty"`
@@ -277,6 +278,13 @@ func (x *Teaser) GetMention() bool {
 		return x.Mention
 	}
 	return false
+}
+
+func (x *Teaser) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
 }
 
 func (x *Teaser) GetClass() string {
@@ -601,12 +609,13 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\x05count\x18\x03 \x01(\x04R\x05count\x12)\n" +
 	"\x04last\x18\x04 \x01(\v2\x15.muster.notify.TeaserR\x04last\x12-\n" +
 	"\x06urgent\x18\x05 \x01(\v2\x15.muster.notify.TeaserR\x06urgent\x12\x18\n" +
-	"\adeleted\x18\x06 \x03(\x04R\adeleted\"\xb5\x01\n" +
+	"\adeleted\x18\x06 \x03(\x04R\adeleted\"\xc5\x01\n" +
 	"\x06Teaser\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x18\n" +
 	"\apreview\x18\x03 \x01(\tR\apreview\x12\x18\n" +
-	"\amention\x18\x04 \x01(\bR\amention\x12\x14\n" +
+	"\amention\x18\x04 \x01(\bR\amention\x12\x0e\n" +
+	"\x02at\x18K \x01(\x03R\x02at\x12\x14\n" +
 	"\x05class\x18\x05 \x01(\tR\x05class\x12\x1b\n" +
 	"\tclient_id\x18\x06 \x01(\tR\bclientId\x12\x18\n" +
 	"\aexpires\x18\a \x01(\x03R\aexpires\"\xaa\x01\n" +

@@ -291,7 +291,7 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	if message {
 		l.got(r, m.Offset)
 		r.Last = roomMessage(&wire.RoomMessage{
-			Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Preview: m.Preview,
+			Room: m.Room, Offset: m.Offset, From: m.From, FromErased: m.FromErased, At: m.At, Preview: m.Preview,
 		}, r.Epoch)
 	} else if m.Edits != 0 && m.Edits == r.Last.Offset {
 		r.Last.Preview, r.Last.Deleted = m.Preview, m.Deleted

@@ -20,6 +20,9 @@ type RoomMessage struct {
 	// only if the cluster has lost part of the log. In that case, discard what you read at this offset or later in an
 	// earlier epoch.
 	Position
+	// FromErased means that the sender has been erased. From is then "", but the entry is not from your backend.
+	FromErased bool
+
 	From    string // the sender; "" for your backend
 	At      time.Time
 	ID      string          // the Draft's ID
@@ -59,7 +62,7 @@ func isPlaceholder(m *wire.RoomMessage) bool {
 func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 	out := RoomMessage{
 		Room: m.Room, Position: Position{epoch, m.Offset}, From: m.From, At: instant(m.At), ID: m.ClientId,
-		ReplyTo:  m.ReplyTo,
+		ReplyTo: m.ReplyTo, FromErased: m.FromErased,
 		Mentions: m.Mentions, Preview: m.Preview, Edited: instant(m.EditedAt), Deleted: m.Deleted, Edits: m.Edits,
 		Asks: m.Asks, Changed: m.RoomChange != nil,
 		Replies: int(m.Replies), Reactions: reactions(m.Reactions), Text: m.Text, Open: m.Open, entry: m,

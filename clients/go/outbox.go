@@ -73,6 +73,7 @@ type Entry struct {
 	Offset      uint64
 	ID          string // the ID that it was published with
 	From        string // the publisher; "" for your backend
+	FromErased  bool   // the publisher has been erased; From is then ".", which is no user's ID
 	Type        string // message, or notify_when: Body is {"user","state"}
 	Class       string // critical, normal, presence
 	At          time.Time
@@ -372,6 +373,6 @@ func outboxEntry(e *wire.OutboxEntry) *Entry {
 	return &Entry{
 		Offset: e.GetOffset(), ID: e.GetClientId(), From: e.GetFrom(), Type: e.GetType(), Class: e.GetClass(),
 		At: instant(e.GetAt()), Expires: instant(e.GetExpiresAt()), CollapseKey: e.GetCollapseKey(),
-		Body: optionalJSON(e.GetBody()),
+		Body: optionalJSON(e.GetBody()), FromErased: e.GetFromErased(),
 	}
 }

@@ -118,6 +118,9 @@ var idBytes = func() (t [256]bool) {
 // WantUser says what ValidUser wants.
 const WantUser = "must be 1 to 128 bytes of printable text with no leading or trailing space"
 
+// ErasedUser replaces the sender of an outbox entry when that user is erased. It is not a valid user ID.
+const ErasedUser = "."
+
 // ValidUser reports whether s can name a user: printable text of 1 to MaxID bytes, without a blank at either end, not . or .., which
 // no path can hold. Ids are compared by bytes; nothing is normalised. The character that decoders write for what they cannot read
 // is in none: it would make one user of several.

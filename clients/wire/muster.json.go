@@ -5449,6 +5449,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"room":`, x.Room)
 	b = putNumber(b, start, `"offset":`, x.Offset)
 	b = putString(b, start, `"from":`, x.From)
+	b = putBool(b, start, `"from_erased":`, x.FromErased)
 	b = putNumber(b, start, `"at":`, x.At)
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putRaw(b, start, `"body":`, x.Body)
@@ -5485,58 +5486,60 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 			number(&f, 1, "offset", &x.Offset)
 		case "from":
 			f.str(2, "from", &x.From)
+		case "from_erased":
+			f.boolean(3, "from_erased", &x.FromErased)
 		case "at":
-			number(&f, 3, "at", &x.At)
+			number(&f, 4, "at", &x.At)
 		case "client_id":
-			f.str(4, "client_id", &x.ClientId)
+			f.str(5, "client_id", &x.ClientId)
 		case "body":
-			f.raw(5, "body", &x.Body)
+			f.raw(6, "body", &x.Body)
 		case "reply_to":
-			number(&f, 6, "reply_to", &x.ReplyTo)
+			number(&f, 7, "reply_to", &x.ReplyTo)
 		case "count":
-			number(&f, 7, "count", &x.Count)
+			number(&f, 8, "count", &x.Count)
 		case "members":
-			messages(&f, 8, "members", &x.Members)
+			messages(&f, 9, "members", &x.Members)
 		case "edits":
-			number(&f, 9, "edits", &x.Edits)
+			number(&f, 10, "edits", &x.Edits)
 		case "edited_at":
-			number(&f, 10, "edited_at", &x.EditedAt)
+			number(&f, 11, "edited_at", &x.EditedAt)
 		case "deleted":
-			f.boolean(11, "deleted", &x.Deleted)
+			f.boolean(12, "deleted", &x.Deleted)
 		case "mentions":
-			f.strings(12, "mentions", &x.Mentions)
+			f.strings(13, "mentions", &x.Mentions)
 		case "preview":
-			f.str(13, "preview", &x.Preview)
+			f.str(14, "preview", &x.Preview)
 		case "changed":
-			if v := new(RoomChange); f.once(14, "changed") {
+			if v := new(RoomChange); f.once(15, "changed") {
 				x.RoomChange = v
 				f.end("changed", v.decodeJSON(d))
 			}
 		case "ended":
-			f.boolean(15, "ended", &x.Ended)
+			f.boolean(16, "ended", &x.Ended)
 		case "asks":
-			f.boolean(16, "asks", &x.Asks)
+			f.boolean(17, "asks", &x.Asks)
 		case "replies":
-			number(&f, 17, "replies", &x.Replies)
+			number(&f, 18, "replies", &x.Replies)
 		case "reply_number":
-			number(&f, 18, "reply_number", &x.ReplyNumber)
+			number(&f, 19, "reply_number", &x.ReplyNumber)
 		case "reactions":
-			messages(&f, 19, "reactions", &x.Reactions)
+			messages(&f, 20, "reactions", &x.Reactions)
 		case "reacted":
-			messages(&f, 20, "reacted", &x.Reacted)
+			messages(&f, 21, "reacted", &x.Reacted)
 		case "text":
-			f.str(21, "text", &x.Text)
+			f.str(22, "text", &x.Text)
 		case "open":
-			f.boolean(22, "open", &x.Open)
+			f.boolean(23, "open", &x.Open)
 		case "lobby":
-			if v := new(Lobby); f.once(23, "lobby") {
+			if v := new(Lobby); f.once(24, "lobby") {
 				x.Lobby = v
 				f.end("lobby", v.decodeJSON(d))
 			}
 		case "erased":
-			f.boolean(24, "erased", &x.Erased)
+			f.boolean(25, "erased", &x.Erased)
 		case "pins_changed":
-			f.boolean(25, "pins_changed", &x.PinsChanged)
+			f.boolean(26, "pins_changed", &x.PinsChanged)
 		default:
 			f.skip()
 		}
@@ -5589,6 +5592,7 @@ func (x *MemberChange) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
 	b = putMessage(b, start, `"seat":`, x.Seat)
 	b = putString(b, start, `"reason":`, x.Reason)
+	b = putString(b, start, `"erased":`, x.Erased)
 	return append(b, '}')
 }
 
@@ -5609,6 +5613,8 @@ func (x *MemberChange) decodeJSON(d *jx.Decoder) error {
 			}
 		case "reason":
 			f.str(4, "reason", &x.Reason)
+		case "erased":
+			f.str(5, "erased", &x.Erased)
 		default:
 			f.skip()
 		}
@@ -6114,6 +6120,7 @@ func (x *OutboxEntry) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"offset":`, x.Offset)
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putString(b, start, `"from":`, x.From)
+	b = putBool(b, start, `"from_erased":`, x.FromErased)
 	b = putString(b, start, `"type":`, x.Type)
 	b = putString(b, start, `"class":`, x.Class)
 	b = putNumber(b, start, `"at":`, x.At)
@@ -6133,18 +6140,20 @@ func (x *OutboxEntry) decodeJSON(d *jx.Decoder) error {
 			f.str(1, "client_id", &x.ClientId)
 		case "from":
 			f.str(2, "from", &x.From)
+		case "from_erased":
+			f.boolean(3, "from_erased", &x.FromErased)
 		case "type":
-			f.str(3, "type", &x.Type)
+			f.str(4, "type", &x.Type)
 		case "class":
-			f.str(4, "class", &x.Class)
+			f.str(5, "class", &x.Class)
 		case "at":
-			number(&f, 5, "at", &x.At)
+			number(&f, 6, "at", &x.At)
 		case "expires_at":
-			number(&f, 6, "expires_at", &x.ExpiresAt)
+			number(&f, 7, "expires_at", &x.ExpiresAt)
 		case "collapse_key":
-			f.str(7, "collapse_key", &x.CollapseKey)
+			f.str(8, "collapse_key", &x.CollapseKey)
 		case "body":
-			f.raw(8, "body", &x.Body)
+			f.raw(9, "body", &x.Body)
 		default:
 			f.skip()
 		}

@@ -12392,8 +12392,10 @@ type RoomMessage struct {
 	// The entry's position in the log. Offsets are consecutive, so if you receive one that is more than 1 above the last,
 	// fetch the missing entries with `history`.
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
-	// The user who wrote the entry. Absent if your backend wrote it.
+	// The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true.
 	From string `protobuf:"bytes,3,opt,name=from,proto3" json:"from,omitempty"`
+	// True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your backend.
+	FromErased bool `protobuf:"varint,75,opt,name=from_erased,json=fromErased,proto3" json:"from_erased,omitempty"`
 	// When the entry was stored, in Unix milliseconds.
 	At uint64 `protobuf:"varint,4,opt,name=at,proto3" json:"at,omitempty"`
 	// The `client_id` that the message was sent with.
@@ -12500,6 +12502,13 @@ func (x *RoomMessage) GetFrom() string {
 		return x.From
 	}
 	return ""
+}
+
+func (x *RoomMessage) GetFromErased() bool {
+	if x != nil {
+		return x.FromErased
+	}
+	return false
 }
 
 func (x *RoomMessage) GetAt() uint64 {
@@ -12731,7 +12740,10 @@ type MemberChange struct {
 	Seat *Seat `protobuf:"bytes,4,opt,name=seat,proto3" json:"seat,omitempty"`
 	// In a lobby, why the user lost their seat: `left`, `kicked`, `banned`, `timeout`, `revoked`, `replaced`, `elsewhere`
 	// or `server_gone`.
-	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Set if the user has left because they were erased: `user` if their messages remain without an author, and
+	// `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it.
+	Erased        string `protobuf:"bytes,75,opt,name=erased,proto3" json:"erased,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12797,6 +12809,13 @@ func (x *MemberChange) GetSeat() *Seat {
 func (x *MemberChange) GetReason() string {
 	if x != nil {
 		return x.Reason
+	}
+	return ""
+}
+
+func (x *MemberChange) GetErased() string {
+	if x != nil {
+		return x.Erased
 	}
 	return ""
 }
@@ -13879,6 +13898,8 @@ type OutboxEntry struct {
 	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// The user who published the entry. Absent if your backend published it.
 	From string `protobuf:"bytes,3,opt,name=from,proto3" json:"from,omitempty"`
+	// True if the user who published the entry has been erased. `from` is then `.`, which is no user's ID.
+	FromErased bool `protobuf:"varint,75,opt,name=from_erased,json=fromErased,proto3" json:"from_erased,omitempty"`
 	// The kind of entry: `message` (published by a user or your backend), `notify_when` (`body` has `user` and `state`)
 	// or `lobby` (`body` has `room`, `event` and `until`).
 	Type string `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
@@ -13945,6 +13966,13 @@ func (x *OutboxEntry) GetFrom() string {
 		return x.From
 	}
 	return ""
+}
+
+func (x *OutboxEntry) GetFromErased() bool {
+	if x != nil {
+		return x.FromErased
+	}
+	return false
 }
 
 func (x *OutboxEntry) GetType() string {
@@ -16142,11 +16170,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
-	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\x95\x06\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xb6\x06\n" +
 	"\vRoomMessage\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
-	"\x04from\x18\x03 \x01(\tR\x04from\x12\x14\n" +
+	"\x04from\x18\x03 \x01(\tR\x04from\x12\x1f\n" +
+	"\vfrom_erased\x18K \x01(\bR\n" +
+	"fromErased\x12\x14\n" +
 	"\x02at\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x18\n" +
 	"\x04body\x18\x06 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x19\n" +
@@ -16174,14 +16204,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
-	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xb6\x01\n" +
+	"\bdocument\x18\x02 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\"\xe1\x01\n" +
 	"\fMemberChange\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12.\n" +
 	"\x04role\x18\x02 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x12\x1f\n" +
 	"\vmuted_until\x18\x03 \x01(\x04R\n" +
 	"mutedUntil\x12#\n" +
 	"\x04seat\x18\x04 \x01(\v2\x0f.muster.v1.SeatR\x04seat\x12\x16\n" +
-	"\x06reason\x18\x05 \x01(\tR\x06reason\"\x8b\x01\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12)\n" +
+	"\x06erased\x18K \x01(\tB\x11\xb2\xb5\x18\ruser messagesR\x06erased\"\x8b\x01\n" +
 	"\aContact\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12I\n" +
 	"\x06action\x18\x02 \x01(\tB1\xa8\xb5\x18\x01\xb2\xb5\x18)subscribe approve deny unsubscribe removeR\x06action\x12\x1b\n" +
@@ -16253,11 +16284,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\tOutboxGap\x12\x18\n" +
 	"\x04from\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04from\x12\x14\n" +
 	"\x02to\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02to\x12C\n" +
-	"\x06reason\x18\x03 \x01(\tB+\xa8\xb5\x18\x01\xb2\xb5\x18#acked ttl collapsed overflow purgedR\x06reason\"\xac\x02\n" +
+	"\x06reason\x18\x03 \x01(\tB+\xa8\xb5\x18\x01\xb2\xb5\x18#acked ttl collapsed overflow purgedR\x06reason\"\xcd\x02\n" +
 	"\vOutboxEntry\x12\x1c\n" +
 	"\x06offset\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12!\n" +
 	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x12\n" +
-	"\x04from\x18\x03 \x01(\tR\x04from\x12\x18\n" +
+	"\x04from\x18\x03 \x01(\tR\x04from\x12\x1f\n" +
+	"\vfrom_erased\x18K \x01(\bR\n" +
+	"fromErased\x12\x18\n" +
 	"\x04type\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04type\x126\n" +
 	"\x05class\x18\x05 \x01(\tB \xa8\xb5\x18\x01\xb2\xb5\x18\x18critical normal presenceR\x05class\x12\x14\n" +
 	"\x02at\x18\x06 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\x12#\n" +

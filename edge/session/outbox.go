@@ -82,7 +82,7 @@ func entryOf(e *link.OutboxEntry) *wire.OutboxEntry {
 	return &wire.OutboxEntry{
 		Offset: e.Offset, ClientId: e.ClientId, From: e.Sender, CollapseKey: e.Collapse, Body: e.Body,
 		Type: publish.Type(e.Type), Class: publish.Class(e.Class),
-		At: watch.Millis(e.At), ExpiresAt: watch.Millis(e.Until),
+		At: watch.Millis(e.At), ExpiresAt: watch.Millis(e.Until), FromErased: e.Sender == wire.ErasedUser,
 	}
 }
 

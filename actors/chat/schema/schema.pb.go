@@ -355,6 +355,7 @@ type Member struct {
 	Attributes    string                 `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                       // in a lobby: the attributes in the user's token, for a party's ticket
 	LastEntry     uint64                 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`        // the user's last entry, which starts the chain of Entry.previous
 	LastNamed     uint64                 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`       // the last entry about the user, which starts the chain of Entry.previous_named
+	EraseFrom     uint64                 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`       // during the user's erasure: the next entry to search for mentions and reactions
 	Entries       uint64                 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                            // the number of entries that the user has written
 	Skip          uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                  // the value of Entry.skip for the user's next entry
 	Sent          uint64                 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`                                   // the number of messages that the user has sent
@@ -476,6 +477,13 @@ func (x *Member) GetLastEntry() uint64 {
 func (x *Member) GetLastNamed() uint64 {
 	if x != nil {
 		return x.LastNamed
+	}
+	return 0
+}
+
+func (x *Member) GetEraseFrom() uint64 {
+	if x != nil {
+		return x.EraseFrom
 	}
 	return 0
 }
@@ -1488,7 +1496,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\"\xab\x05\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\"\xca\x05\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
@@ -1506,7 +1514,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"last_entry\x18\x03 \x01(\x04R\tlastEntry\x12\x1d\n" +
 	"\n" +
-	"last_named\x18\x0f \x01(\x04R\tlastNamed\x12\x18\n" +
+	"last_named\x18\x0f \x01(\x04R\tlastNamed\x12\x1d\n" +
+	"\n" +
+	"erase_from\x18K \x01(\x04R\teraseFrom\x12\x18\n" +
 	"\aentries\x18\x12 \x01(\x04R\aentries\x12\x12\n" +
 	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x12\n" +
 	"\x04sent\x18\x04 \x01(\x04R\x04sent\x12\x17\n" +

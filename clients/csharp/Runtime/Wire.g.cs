@@ -4128,8 +4128,10 @@ namespace Muster {
 		public string Room = "";
 		/// <summary>The entry's position in the log. Offsets are consecutive, so if you receive one that is more than 1 above the last, fetch the missing entries with `history`.</summary>
 		public ulong Offset;
-		/// <summary>The user who wrote the entry. Absent if your backend wrote it.</summary>
+		/// <summary>The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true.</summary>
 		public string From = "";
+		/// <summary>True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your backend.</summary>
+		public bool FromErased;
 		/// <summary>When the entry was stored, in Unix milliseconds.</summary>
 		public ulong At;
 		/// <summary>The `client_id` that the message was sent with.</summary>
@@ -4181,6 +4183,7 @@ namespace Muster {
 			Room = Codec.String(json["room"]),
 			Offset = Codec.Uint64(json["offset"]),
 			From = Codec.String(json["from"]),
+			FromErased = Codec.Bool(json["from_erased"]),
 			At = Codec.Uint64(json["at"]),
 			ClientId = Codec.String(json["client_id"]),
 			Body = json["body"],
@@ -4210,6 +4213,7 @@ namespace Muster {
 			Codec.Put(json, "room", Room);
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "from", From);
+			Codec.Put(json, "from_erased", FromErased);
 			Codec.Put(json, "at", At);
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "body", Body);
@@ -4268,6 +4272,8 @@ namespace Muster {
 		public Seat Seat;
 		/// <summary>In a lobby, why the user lost their seat: `left`, `kicked`, `banned`, `timeout`, `revoked`, `replaced`, `elsewhere` or `server_gone`.</summary>
 		public string Reason = "";
+		/// <summary>Set if the user has left because they were erased: `user` if their messages remain without an author, and `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it.</summary>
+		public string Erased = "";
 
 		public static MemberChange FromJson(JsonValue json) => !Codec.Has(json) ? null : new MemberChange {
 			User = Codec.String(json["user"]),
@@ -4275,6 +4281,7 @@ namespace Muster {
 			MutedUntil = Codec.Uint64(json["muted_until"]),
 			Seat = Muster.Seat.FromJson(json["seat"]),
 			Reason = Codec.String(json["reason"]),
+			Erased = Codec.String(json["erased"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4283,6 +4290,7 @@ namespace Muster {
 			Codec.Put(json, "muted_until", MutedUntil);
 			Codec.Put(json, "seat", Seat);
 			Codec.Put(json, "reason", Reason);
+			Codec.Put(json, "erased", Erased);
 			return json;
 		}
 	}
@@ -4695,6 +4703,8 @@ namespace Muster {
 		public string ClientId = "";
 		/// <summary>The user who published the entry. Absent if your backend published it.</summary>
 		public string From = "";
+		/// <summary>True if the user who published the entry has been erased. `from` is then `.`, which is no user's ID.</summary>
+		public bool FromErased;
 		/// <summary>The kind of entry: `message` (published by a user or your backend), `notify_when` (`body` has `user` and `state`) or `lobby` (`body` has `room`, `event` and `until`).</summary>
 		public string Type = "";
 		/// <summary>The entry's class: `critical`, `normal` or `presence`.</summary>
@@ -4712,6 +4722,7 @@ namespace Muster {
 			Offset = Codec.Uint64(json["offset"]),
 			ClientId = Codec.String(json["client_id"]),
 			From = Codec.String(json["from"]),
+			FromErased = Codec.Bool(json["from_erased"]),
 			Type = Codec.String(json["type"]),
 			Class = Codec.String(json["class"]),
 			At = Codec.Uint64(json["at"]),
@@ -4724,6 +4735,7 @@ namespace Muster {
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "from", From);
+			Codec.Put(json, "from_erased", FromErased);
 			Codec.Put(json, "type", Type);
 			Codec.Put(json, "class", Class);
 			Codec.Put(json, "at", At);

@@ -1986,6 +1986,10 @@ type LobbyStartRequest struct {
 
 // MemberChange describes a user's membership of a room after a change.
 type MemberChange struct {
+	// Set if the user has left because they were erased: `user` if their messages remain without an author, and
+	// `messages` if those are deleted too. Only connected clients receive this change, because the log does not
+	// store it. One of user, messages.
+	Erased string `json:"erased,omitzero"`
 	// When the user may write again, in Unix milliseconds, if they are muted.
 	MutedUntil int64 `json:"muted_until,omitzero"`
 	// In a lobby, why the user lost their seat: `left`, `kicked`, `banned`, `timeout`, `revoked`, `replaced`,
@@ -2612,8 +2616,11 @@ type RoomMessage struct {
 	// In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks
 	// seats must then fetch a new snapshot.
 	Erased bool `json:"erased,omitzero"`
-	// The user who wrote the entry. Absent if your backend wrote it.
+	// The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true.
 	From string `json:"from,omitzero"`
+	// True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your
+	// backend.
+	FromErased bool `json:"from_erased,omitzero"`
 	// Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`,
 	// `launch`, `address`, `data` and `went`.
 	Lobby *Lobby `json:"lobby,omitzero"`

@@ -1069,6 +1069,10 @@ var Conversations = class {
 				preview,
 				deleted
 			};
+			if (entry.from_erased) now.last = {
+				...now.last,
+				from_erased: true
+			};
 			const me = this.#on.user();
 			if (from !== me) {
 				now.unread++;

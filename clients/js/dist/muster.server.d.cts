@@ -1512,6 +1512,12 @@ export interface LobbyStartRequest {
 }
 /** MemberChange describes a user's membership of a room after a change. */
 export interface MemberChange {
+    /**
+     * Set if the user has left because they were erased: `user` if their messages remain without an author, and
+     * `messages` if those are deleted too. Only connected clients receive this change, because the log does not
+     * store it.
+     */
+    erased?: "user" | "messages";
     /** When the user may write again, in Unix milliseconds, if they are muted. */
     muted_until?: number;
     /**
@@ -2137,8 +2143,13 @@ export interface RoomMessage {
      * seats must then fetch a new snapshot.
      */
     erased?: boolean;
-    /** The user who wrote the entry. Absent if your backend wrote it. */
+    /** The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true. */
     from?: string;
+    /**
+     * True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your
+     * backend.
+     */
+    from_erased?: boolean;
     /**
      * Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`,
      * `launch`, `address`, `data` and `went`.

@@ -235,6 +235,7 @@ export class Conversations {
     if (edits && edits === shown.last?.offset) now.last = { ...shown.last, preview, deleted };
     if (!edits && (entry.body !== undefined || deleted)) {
       now.last = { room, offset, from, at, count, preview, deleted };
+      if (entry.from_erased) now.last = { ...now.last, from_erased: true };
       const me = this.#on.user();
       if (from !== me) {
         now.unread++;

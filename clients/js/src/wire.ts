@@ -1728,8 +1728,10 @@ export interface RoomMessage {
   room: string;
   /** The entry's position in the log. Offsets are consecutive, so if you receive one that is more than 1 above the last, fetch the missing entries with `history`. */
   offset: number;
-  /** The user who wrote the entry. Absent if your backend wrote it. */
+  /** The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true. */
   from?: string;
+  /** True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your backend. */
+  from_erased?: boolean;
   /** When the entry was stored, in Unix milliseconds. */
   at: number;
   /** The `client_id` that the message was sent with. */
@@ -1798,6 +1800,8 @@ export interface MemberChange {
   seat?: Seat;
   /** In a lobby, why the user lost their seat: `left`, `kicked`, `banned`, `timeout`, `revoked`, `replaced`, `elsewhere` or `server_gone`. */
   reason?: string;
+  /** Set if the user has left because they were erased: `user` if their messages remain without an author, and `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it. */
+  erased?: "user" | "messages";
 }
 
 /** Contact sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the presence fields that a privacy rule shows to `contacts`. */
@@ -1971,6 +1975,8 @@ export interface OutboxEntry {
   client_id: string;
   /** The user who published the entry. Absent if your backend published it. */
   from?: string;
+  /** True if the user who published the entry has been erased. `from` is then `.`, which is no user's ID. */
+  from_erased?: boolean;
   /** The kind of entry: `message` (published by a user or your backend), `notify_when` (`body` has `user` and `state`) or `lobby` (`body` has `room`, `event` and `until`). */
   type: string;
   /** The entry's class: `critical`, `normal` or `presence`. */

@@ -2265,6 +2265,12 @@ components:
       additionalProperties: true
       description: MemberChange describes a user's membership of a room after a change.
       properties:
+        erased:
+          description: "Set if the user has left because they were erased: `user` if their messages remain without an author, and `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it."
+          enum:
+            - user
+            - messages
+          type: string
         muted_until:
           description: When the user may write again, in Unix milliseconds, if they are muted.
           type: integer
@@ -2529,8 +2535,11 @@ components:
           description: In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats must then fetch a new snapshot.
           type: boolean
         from:
-          description: The user who wrote the entry. Absent if your backend wrote it.
+          description: The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true.
           type: string
+        from_erased:
+          description: True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your backend.
+          type: boolean
         lobby:
           $ref: "#/components/schemas/muster.v1.Lobby"
           description: "Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`, `launch`, `address`, `data` and `went`."
