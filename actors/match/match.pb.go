@@ -11,6 +11,7 @@ package match
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	seating "muster/actors/lobby/seating"
 	wire "muster/clients/wire"
 	reflect "reflect"
 	sync "sync"
@@ -101,6 +102,11 @@ type Entry struct {
 	Lease         uint64                 `protobuf:"varint,3,opt,name=lease,proto3" json:"lease,omitempty"`                                // held by an external matcher
 	LeasedUntil   int64                  `protobuf:"varint,4,opt,name=leased_until,json=leasedUntil,proto3" json:"leased_until,omitempty"` // Unix ms
 	Fills         bool                   `protobuf:"varint,85,opt,name=fills,proto3" json:"fills,omitempty"`                               // the ticket's room is a lobby with a vacancy, not a new match
+	Request       *Request               `protobuf:"bytes,90,opt,name=request,proto3" json:"request,omitempty"`                            // absent if an earlier release created the ticket
+	Roster        *seating.Roster        `protobuf:"bytes,91,opt,name=roster,proto3" json:"roster,omitempty"`                              // the latest members of the ticket's party
+	Outdated      bool                   `protobuf:"varint,92,opt,name=outdated,proto3" json:"outdated,omitempty"`                         // the request or the roster has changed while the ticket was in a match
+	Disconnected  []string               `protobuf:"bytes,93,rep,name=disconnected,proto3" json:"disconnected,omitempty"`                  // the users who pause the ticket, by cause
+	Playing       []string               `protobuf:"bytes,94,rep,name=playing,proto3" json:"playing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -170,23 +176,175 @@ func (x *Entry) GetFills() bool {
 	return false
 }
 
+func (x *Entry) GetRequest() *Request {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
+func (x *Entry) GetRoster() *seating.Roster {
+	if x != nil {
+		return x.Roster
+	}
+	return nil
+}
+
+func (x *Entry) GetOutdated() bool {
+	if x != nil {
+		return x.Outdated
+	}
+	return false
+}
+
+func (x *Entry) GetDisconnected() []string {
+	if x != nil {
+		return x.Disconnected
+	}
+	return nil
+}
+
+func (x *Entry) GetPlaying() []string {
+	if x != nil {
+		return x.Playing
+	}
+	return nil
+}
+
+// Request is the result of all queue.join commands for a ticket.
+type Request struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`             // the last caller
+	Token         string                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`           // the attributes in their token, as JSON
+	Attributes    string                 `protobuf:"bytes,3,opt,name=attributes,proto3" json:"attributes,omitempty"` // as JSON
+	Trusted       bool                   `protobuf:"varint,4,opt,name=trusted,proto3" json:"trusted,omitempty"`      // the backend gave the attributes
+	Regions       string                 `protobuf:"bytes,5,opt,name=regions,proto3" json:"regions,omitempty"`       // as JSON
+	TtlMs         uint64                 `protobuf:"varint,6,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	Until         uint64                 `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`     // Unix ms
+	Backend       bool                   `protobuf:"varint,8,opt,name=backend,proto3" json:"backend,omitempty"` // the ticket is the backend's
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Request) Reset() {
+	*x = Request{}
+	mi := &file_actors_match_match_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Request) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Request) ProtoMessage() {}
+
+func (x *Request) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_match_match_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Request.ProtoReflect.Descriptor instead.
+func (*Request) Descriptor() ([]byte, []int) {
+	return file_actors_match_match_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Request) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Request) GetToken() string {
+	if x != nil {
+		return x.Token
+	}
+	return ""
+}
+
+func (x *Request) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *Request) GetTrusted() bool {
+	if x != nil {
+		return x.Trusted
+	}
+	return false
+}
+
+func (x *Request) GetRegions() string {
+	if x != nil {
+		return x.Regions
+	}
+	return ""
+}
+
+func (x *Request) GetTtlMs() uint64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *Request) GetUntil() uint64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *Request) GetBackend() bool {
+	if x != nil {
+		return x.Backend
+	}
+	return false
+}
+
 var File_actors_match_match_proto protoreflect.FileDescriptor
 
 const file_actors_match_match_proto_rawDesc = "" +
 	"\n" +
-	"\x18actors/match/match.proto\x12\fmuster.match\x1a\x19clients/wire/muster.proto\"k\n" +
+	"\x18actors/match/match.proto\x12\fmuster.match\x1a#actors/lobby/seating/messages.proto\x1a\x19clients/wire/muster.proto\"k\n" +
 	"\x04Head\x12\x18\n" +
 	"\anumbers\x18\x01 \x01(\x04R\anumbers\x12\x14\n" +
 	"\x05alarm\x18\x02 \x01(\x03R\x05alarm\x12\x14\n" +
 	"\x05waits\x18U \x03(\rR\x05waits\x12\x1d\n" +
 	"\n" +
-	"matched_at\x18V \x01(\x03R\tmatchedAt\"\x9b\x01\n" +
+	"matched_at\x18V \x01(\x03R\tmatchedAt\"\xd4\x02\n" +
 	"\x05Entry\x12)\n" +
 	"\x06ticket\x18\x01 \x01(\v2\x11.muster.v1.TicketR\x06ticket\x12\x18\n" +
 	"\aawaited\x18\x02 \x03(\tR\aawaited\x12\x14\n" +
 	"\x05lease\x18\x03 \x01(\x04R\x05lease\x12!\n" +
 	"\fleased_until\x18\x04 \x01(\x03R\vleasedUntil\x12\x14\n" +
-	"\x05fills\x18U \x01(\bR\x05fillsB\x15Z\x13muster/actors/matchb\x06proto3"
+	"\x05fills\x18U \x01(\bR\x05fills\x12/\n" +
+	"\arequest\x18Z \x01(\v2\x15.muster.match.RequestR\arequest\x12,\n" +
+	"\x06roster\x18[ \x01(\v2\x14.muster.lobby.RosterR\x06roster\x12\x1a\n" +
+	"\boutdated\x18\\ \x01(\bR\boutdated\x12\"\n" +
+	"\fdisconnected\x18] \x03(\tR\fdisconnected\x12\x18\n" +
+	"\aplaying\x18^ \x03(\tR\aplaying\"\xce\x01\n" +
+	"\aRequest\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
+	"\x05token\x18\x02 \x01(\tR\x05token\x12\x1e\n" +
+	"\n" +
+	"attributes\x18\x03 \x01(\tR\n" +
+	"attributes\x12\x18\n" +
+	"\atrusted\x18\x04 \x01(\bR\atrusted\x12\x18\n" +
+	"\aregions\x18\x05 \x01(\tR\aregions\x12\x15\n" +
+	"\x06ttl_ms\x18\x06 \x01(\x04R\x05ttlMs\x12\x14\n" +
+	"\x05until\x18\a \x01(\x04R\x05until\x12\x18\n" +
+	"\abackend\x18\b \x01(\bR\abackendB\x15Z\x13muster/actors/matchb\x06proto3"
 
 var (
 	file_actors_match_match_proto_rawDescOnce sync.Once
@@ -200,19 +358,23 @@ func file_actors_match_match_proto_rawDescGZIP() []byte {
 	return file_actors_match_match_proto_rawDescData
 }
 
-var file_actors_match_match_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_actors_match_match_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_actors_match_match_proto_goTypes = []any{
-	(*Head)(nil),        // 0: muster.match.Head
-	(*Entry)(nil),       // 1: muster.match.Entry
-	(*wire.Ticket)(nil), // 2: muster.v1.Ticket
+	(*Head)(nil),           // 0: muster.match.Head
+	(*Entry)(nil),          // 1: muster.match.Entry
+	(*Request)(nil),        // 2: muster.match.Request
+	(*wire.Ticket)(nil),    // 3: muster.v1.Ticket
+	(*seating.Roster)(nil), // 4: muster.lobby.Roster
 }
 var file_actors_match_match_proto_depIdxs = []int32{
-	2, // 0: muster.match.Entry.ticket:type_name -> muster.v1.Ticket
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	3, // 0: muster.match.Entry.ticket:type_name -> muster.v1.Ticket
+	2, // 1: muster.match.Entry.request:type_name -> muster.match.Request
+	4, // 2: muster.match.Entry.roster:type_name -> muster.lobby.Roster
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_actors_match_match_proto_init() }
@@ -226,7 +388,7 @@ func file_actors_match_match_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_match_match_proto_rawDesc), len(file_actors_match_match_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -308,7 +308,7 @@ func (c Commands) LobbyMine(ctx context.Context, m *wire.LobbyMine) (*wire.Lobby
 	return r.GetLobbyMine(), err
 }
 
-// QueueJoin enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns that ticket.
+// QueueJoin enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it.
 func (c Commands) QueueJoin(ctx context.Context, m *wire.QueueJoin) (*wire.Ticket, error) {
 	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_QueueJoin{QueueJoin: m}})
 	return r.GetQueueJoin(), err

@@ -2327,6 +2327,7 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	b = putRaw(b, start, `"self":`, x.Self)
 	b = putNumber(b, start, `"place":`, x.Place)
+	b = putMessage(b, start, `"match":`, x.Match)
 	b = putBool(b, start, `"closed_final":`, x.ClosedFinal)
 	return append(b, '}')
 }
@@ -2374,8 +2375,13 @@ func (x *RoomState) decodeJSON(d *jx.Decoder) error {
 			f.raw(13, "self", &x.Self)
 		case "place":
 			number(&f, 14, "place", &x.Place)
+		case "match":
+			if v := new(MatchDetails); f.once(15, "match") {
+				x.Match = v
+				f.end("match", v.decodeJSON(d))
+			}
 		case "closed_final":
-			f.boolean(15, "closed_final", &x.ClosedFinal)
+			f.boolean(16, "closed_final", &x.ClosedFinal)
 		default:
 			f.skip()
 		}
@@ -2906,6 +2912,7 @@ func (x *Seat) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"ready":`, x.Ready)
 	b = putBool(b, start, `"owner":`, x.Owner)
 	b = putNumber(b, start, `"successor":`, x.Successor)
+	b = putNumber(b, start, `"ready_by":`, x.ReadyBy)
 	return append(b, '}')
 }
 
@@ -2931,6 +2938,8 @@ func (x *Seat) decodeJSON(d *jx.Decoder) error {
 			f.boolean(7, "owner", &x.Owner)
 		case "successor":
 			number(&f, 8, "successor", &x.Successor)
+		case "ready_by":
+			number(&f, 9, "ready_by", &x.ReadyBy)
 		default:
 			f.skip()
 		}
@@ -2961,6 +2970,75 @@ func (x *LobbyMatch) decodeJSON(d *jx.Decoder) error {
 			f.str(1, "region", &x.Region)
 		case "complete":
 			f.boolean(2, "complete", &x.Complete)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *MatchDetails) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"pool":`, x.Pool)
+	b = putString(b, start, `"region":`, x.Region)
+	b = putRaw(b, start, `"attributes":`, x.Attributes)
+	b = putMessages(b, start, `"players":`, x.Players)
+	return append(b, '}')
+}
+
+func (x *MatchDetails) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pool":
+			f.str(0, "pool", &x.Pool)
+		case "region":
+			f.str(1, "region", &x.Region)
+		case "attributes":
+			f.raw(2, "attributes", &x.Attributes)
+		case "players":
+			messages(&f, 3, "players", &x.Players)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *MatchPlayer) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"ticket":`, x.Ticket)
+	b = putString(b, start, `"party":`, x.Party)
+	b = putRaw(b, start, `"attributes":`, x.Attributes)
+	return append(b, '}')
+}
+
+func (x *MatchPlayer) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "user":
+			f.str(0, "user", &x.User)
+		case "type":
+			f.str(1, "type", &x.Type)
+		case "ticket":
+			number(&f, 2, "ticket", &x.Ticket)
+		case "party":
+			f.str(3, "party", &x.Party)
+		case "attributes":
+			f.raw(4, "attributes", &x.Attributes)
 		default:
 			f.skip()
 		}
@@ -3131,6 +3209,7 @@ func (x *Ticket) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"members":`, x.Members)
 	b = putString(b, start, `"unmatchable":`, x.Unmatchable)
 	b = putNumbers(b, start, `"avoid":`, x.Avoid)
+	b = putString(b, start, `"paused":`, x.Paused)
 	return append(b, '}')
 }
 
@@ -3170,6 +3249,8 @@ func (x *Ticket) decodeJSON(d *jx.Decoder) error {
 			f.str(14, "unmatchable", &x.Unmatchable)
 		case "avoid":
 			f.numbers(15, "avoid", &x.Avoid)
+		case "paused":
+			f.str(16, "paused", &x.Paused)
 		default:
 			f.skip()
 		}

@@ -5254,6 +5254,9 @@ type RoomState struct {
 	Self string `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`
 	// For a lobby, the user's position on the waitlist. 1 means that the user is next.
 	Place uint32 `protobuf:"varint,21,opt,name=place,proto3" json:"place,omitempty"`
+	// For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your backend, the
+	// launch hook and the game server.
+	Match *MatchDetails `protobuf:"bytes,90,opt,name=match,proto3" json:"match,omitempty"`
 	// True if the room is closed and only your backend can reopen it.
 	ClosedFinal   bool `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -5393,6 +5396,13 @@ func (x *RoomState) GetPlace() uint32 {
 		return x.Place
 	}
 	return 0
+}
+
+func (x *RoomState) GetMatch() *MatchDetails {
+	if x != nil {
+		return x.Match
+	}
+	return nil
 }
 
 func (x *RoomState) GetClosedFinal() bool {
@@ -6659,7 +6669,9 @@ type Seat struct {
 	// True if the user owns the lobby.
 	Owner bool `protobuf:"varint,31,opt,name=owner,proto3" json:"owner,omitempty"`
 	// The user's position in the owner's list of successors, starting at 1.
-	Successor     uint32 `protobuf:"varint,32,opt,name=successor,proto3" json:"successor,omitempty"`
+	Successor uint32 `protobuf:"varint,32,opt,name=successor,proto3" json:"successor,omitempty"`
+	// In a match whose pool has `ready_ms`, when the player loses the seat unless they are ready, in Unix milliseconds.
+	ReadyBy       uint64 `protobuf:"varint,90,opt,name=ready_by,json=readyBy,proto3" json:"ready_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6757,6 +6769,13 @@ func (x *Seat) GetSuccessor() uint32 {
 	return 0
 }
 
+func (x *Seat) GetReadyBy() uint64 {
+	if x != nil {
+		return x.ReadyBy
+	}
+	return 0
+}
+
 // LobbyMatch describes the match that a lobby was created for.
 type LobbyMatch struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -6821,6 +6840,161 @@ func (x *LobbyMatch) GetComplete() bool {
 	return false
 }
 
+// MatchDetails describes a match for your backend and your game server.
+type MatchDetails struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The matchmaking pool that the match comes from.
+	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
+	// The region chosen for the match.
+	Region string `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
+	// The values of the attributes in the pool's `equal` rules, such as the game mode.
+	Attributes string `protobuf:"bytes,3,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	// The players who came from the pool and still have a seat, ordered by seat number.
+	Players       []*MatchPlayer `protobuf:"bytes,4,rep,name=players,proto3" json:"players,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MatchDetails) Reset() {
+	*x = MatchDetails{}
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MatchDetails) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MatchDetails) ProtoMessage() {}
+
+func (x *MatchDetails) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MatchDetails.ProtoReflect.Descriptor instead.
+func (*MatchDetails) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *MatchDetails) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *MatchDetails) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *MatchDetails) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *MatchDetails) GetPlayers() []*MatchPlayer {
+	if x != nil {
+		return x.Players
+	}
+	return nil
+}
+
+// MatchPlayer is a player who came to a lobby from a matchmaking pool.
+type MatchPlayer struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The user ID.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The player's current seat type (team).
+	Type string `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	// The ID of the ticket that the player was matched with.
+	Ticket uint64 `protobuf:"varint,3,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	// The room ID of the party that the player queued with.
+	Party string `protobuf:"bytes,4,opt,name=party,proto3" json:"party,omitempty"`
+	// The player's matchmaking attributes. For a member of a party, these are their own values, not the party's average.
+	Attributes    string `protobuf:"bytes,5,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MatchPlayer) Reset() {
+	*x = MatchPlayer{}
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MatchPlayer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MatchPlayer) ProtoMessage() {}
+
+func (x *MatchPlayer) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MatchPlayer.ProtoReflect.Descriptor instead.
+func (*MatchPlayer) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *MatchPlayer) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *MatchPlayer) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *MatchPlayer) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
+}
+
+func (x *MatchPlayer) GetParty() string {
+	if x != nil {
+		return x.Party
+	}
+	return ""
+}
+
+func (x *MatchPlayer) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
 // LobbyMine returns the user's lobby seats and matchmaking tickets.
 type LobbyMine struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6830,7 +7004,7 @@ type LobbyMine struct {
 
 func (x *LobbyMine) Reset() {
 	*x = LobbyMine{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6842,7 +7016,7 @@ func (x *LobbyMine) String() string {
 func (*LobbyMine) ProtoMessage() {}
 
 func (x *LobbyMine) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6855,7 +7029,7 @@ func (x *LobbyMine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMine.ProtoReflect.Descriptor instead.
 func (*LobbyMine) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 // LobbyMineReply lists a user's lobby seats and matchmaking tickets.
@@ -6871,7 +7045,7 @@ type LobbyMineReply struct {
 
 func (x *LobbyMineReply) Reset() {
 	*x = LobbyMineReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6883,7 +7057,7 @@ func (x *LobbyMineReply) String() string {
 func (*LobbyMineReply) ProtoMessage() {}
 
 func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6896,7 +7070,7 @@ func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMineReply.ProtoReflect.Descriptor instead.
 func (*LobbyMineReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *LobbyMineReply) GetSeats() []*OwnSeat {
@@ -6926,7 +7100,7 @@ type OwnSeat struct {
 
 func (x *OwnSeat) Reset() {
 	*x = OwnSeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6938,7 +7112,7 @@ func (x *OwnSeat) String() string {
 func (*OwnSeat) ProtoMessage() {}
 
 func (x *OwnSeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6951,7 +7125,7 @@ func (x *OwnSeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnSeat.ProtoReflect.Descriptor instead.
 func (*OwnSeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *OwnSeat) GetRoom() string {
@@ -6968,8 +7142,8 @@ func (x *OwnSeat) GetGroup() string {
 	return ""
 }
 
-// QueueJoin enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns
-// that ticket.
+// QueueJoin enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates
+// that ticket with the fields that are set and returns it.
 type QueueJoin struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The name of a matchmaking pool that is configured on the server.
@@ -6997,7 +7171,7 @@ type QueueJoin struct {
 
 func (x *QueueJoin) Reset() {
 	*x = QueueJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7009,7 +7183,7 @@ func (x *QueueJoin) String() string {
 func (*QueueJoin) ProtoMessage() {}
 
 func (x *QueueJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7022,7 +7196,7 @@ func (x *QueueJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueJoin.ProtoReflect.Descriptor instead.
 func (*QueueJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *QueueJoin) GetPool() string {
@@ -7089,7 +7263,7 @@ type QueueLeave struct {
 
 func (x *QueueLeave) Reset() {
 	*x = QueueLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7101,7 +7275,7 @@ func (x *QueueLeave) String() string {
 func (*QueueLeave) ProtoMessage() {}
 
 func (x *QueueLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7114,7 +7288,7 @@ func (x *QueueLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueLeave.ProtoReflect.Descriptor instead.
 func (*QueueLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *QueueLeave) GetPool() string {
@@ -7141,7 +7315,7 @@ type Ticket struct {
 	// The state of the ticket: `waiting`, `matched` or `ended`. A matched ticket returns to `waiting` if another player
 	// does not join the match.
 	State string `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
-	// The users on the ticket.
+	// The users on the ticket. A party's owner comes first.
 	Users []string `protobuf:"bytes,4,rep,name=users,proto3" json:"users,omitempty"`
 	// The room ID of the party, if the ticket is for a party.
 	Party string `protobuf:"bytes,5,opt,name=party,proto3" json:"party,omitempty"`
@@ -7155,7 +7329,8 @@ type Ticket struct {
 	Region string `protobuf:"bytes,9,opt,name=region,proto3" json:"region,omitempty"`
 	// The seat type (team) assigned to the ticket's users in the match.
 	Type string `protobuf:"bytes,10,opt,name=type,proto3" json:"type,omitempty"`
-	// Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced` or `failed`.
+	// Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced`, `offline`, `seated`, `party` or
+	// `failed`.
 	Reason string `protobuf:"bytes,11,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The ticket's matchmaking attributes. Returned only by `queue.claim`.
 	Attributes string `protobuf:"bytes,12,opt,name=attributes,proto3" json:"attributes,omitempty"`
@@ -7168,14 +7343,17 @@ type Ticket struct {
 	Unmatchable string `protobuf:"bytes,86,opt,name=unmatchable,proto3" json:"unmatchable,omitempty"`
 	// The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned
 	// only by `queue.claim`.
-	Avoid         []uint64 `protobuf:"varint,87,rep,packed,name=avoid,proto3" json:"avoid,omitempty"`
+	Avoid []uint64 `protobuf:"varint,87,rep,packed,name=avoid,proto3" json:"avoid,omitempty"`
+	// Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the
+	// pool's exclusive group. The ticket keeps its place. Absent otherwise.
+	Paused        string `protobuf:"bytes,90,opt,name=paused,proto3" json:"paused,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Ticket) Reset() {
 	*x = Ticket{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7187,7 +7365,7 @@ func (x *Ticket) String() string {
 func (*Ticket) ProtoMessage() {}
 
 func (x *Ticket) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7200,7 +7378,7 @@ func (x *Ticket) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticket.ProtoReflect.Descriptor instead.
 func (*Ticket) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Ticket) GetId() uint64 {
@@ -7315,6 +7493,13 @@ func (x *Ticket) GetAvoid() []uint64 {
 	return nil
 }
 
+func (x *Ticket) GetPaused() string {
+	if x != nil {
+		return x.Paused
+	}
+	return ""
+}
+
 // TicketMember is one user on a ticket.
 type TicketMember struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -7328,7 +7513,7 @@ type TicketMember struct {
 
 func (x *TicketMember) Reset() {
 	*x = TicketMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7340,7 +7525,7 @@ func (x *TicketMember) String() string {
 func (*TicketMember) ProtoMessage() {}
 
 func (x *TicketMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7353,7 +7538,7 @@ func (x *TicketMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketMember.ProtoReflect.Descriptor instead.
 func (*TicketMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *TicketMember) GetUser() string {
@@ -7381,7 +7566,7 @@ type QueueStatus struct {
 
 func (x *QueueStatus) Reset() {
 	*x = QueueStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7393,7 +7578,7 @@ func (x *QueueStatus) String() string {
 func (*QueueStatus) ProtoMessage() {}
 
 func (x *QueueStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7406,7 +7591,7 @@ func (x *QueueStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueStatus.ProtoReflect.Descriptor instead.
 func (*QueueStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *QueueStatus) GetPool() string {
@@ -7438,7 +7623,7 @@ type PoolStatus struct {
 
 func (x *PoolStatus) Reset() {
 	*x = PoolStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7450,7 +7635,7 @@ func (x *PoolStatus) String() string {
 func (*PoolStatus) ProtoMessage() {}
 
 func (x *PoolStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7463,7 +7648,7 @@ func (x *PoolStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoolStatus.ProtoReflect.Descriptor instead.
 func (*PoolStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PoolStatus) GetPool() string {
@@ -7527,7 +7712,7 @@ type Vacancy struct {
 
 func (x *Vacancy) Reset() {
 	*x = Vacancy{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7539,7 +7724,7 @@ func (x *Vacancy) String() string {
 func (*Vacancy) ProtoMessage() {}
 
 func (x *Vacancy) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7552,7 +7737,7 @@ func (x *Vacancy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vacancy.ProtoReflect.Descriptor instead.
 func (*Vacancy) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Vacancy) GetRoom() string {
@@ -7606,7 +7791,7 @@ type QueueClaim struct {
 
 func (x *QueueClaim) Reset() {
 	*x = QueueClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7618,7 +7803,7 @@ func (x *QueueClaim) String() string {
 func (*QueueClaim) ProtoMessage() {}
 
 func (x *QueueClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7631,7 +7816,7 @@ func (x *QueueClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaim.ProtoReflect.Descriptor instead.
 func (*QueueClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *QueueClaim) GetPool() string {
@@ -7672,7 +7857,7 @@ type QueueClaimReply struct {
 
 func (x *QueueClaimReply) Reset() {
 	*x = QueueClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7684,7 +7869,7 @@ func (x *QueueClaimReply) String() string {
 func (*QueueClaimReply) ProtoMessage() {}
 
 func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7697,7 +7882,7 @@ func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaimReply.ProtoReflect.Descriptor instead.
 func (*QueueClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *QueueClaimReply) GetClaim() uint64 {
@@ -7749,7 +7934,7 @@ type QueueCommit struct {
 
 func (x *QueueCommit) Reset() {
 	*x = QueueCommit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7761,7 +7946,7 @@ func (x *QueueCommit) String() string {
 func (*QueueCommit) ProtoMessage() {}
 
 func (x *QueueCommit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7774,7 +7959,7 @@ func (x *QueueCommit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommit.ProtoReflect.Descriptor instead.
 func (*QueueCommit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *QueueCommit) GetPool() string {
@@ -7834,7 +8019,7 @@ type TicketPick struct {
 
 func (x *TicketPick) Reset() {
 	*x = TicketPick{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7846,7 +8031,7 @@ func (x *TicketPick) String() string {
 func (*TicketPick) ProtoMessage() {}
 
 func (x *TicketPick) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7859,7 +8044,7 @@ func (x *TicketPick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketPick.ProtoReflect.Descriptor instead.
 func (*TicketPick) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *TicketPick) GetId() uint64 {
@@ -7894,7 +8079,7 @@ type QueueCommitReply struct {
 
 func (x *QueueCommitReply) Reset() {
 	*x = QueueCommitReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7906,7 +8091,7 @@ func (x *QueueCommitReply) String() string {
 func (*QueueCommitReply) ProtoMessage() {}
 
 func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7919,7 +8104,7 @@ func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommitReply.ProtoReflect.Descriptor instead.
 func (*QueueCommitReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *QueueCommitReply) GetRoom() string {
@@ -7944,7 +8129,7 @@ type QueueRelease struct {
 
 func (x *QueueRelease) Reset() {
 	*x = QueueRelease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7956,7 +8141,7 @@ func (x *QueueRelease) String() string {
 func (*QueueRelease) ProtoMessage() {}
 
 func (x *QueueRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7969,7 +8154,7 @@ func (x *QueueRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRelease.ProtoReflect.Descriptor instead.
 func (*QueueRelease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *QueueRelease) GetPool() string {
@@ -8034,7 +8219,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8046,7 +8231,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8059,7 +8244,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -8165,7 +8350,7 @@ type QuickJoin struct {
 
 func (x *QuickJoin) Reset() {
 	*x = QuickJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8177,7 +8362,7 @@ func (x *QuickJoin) String() string {
 func (*QuickJoin) ProtoMessage() {}
 
 func (x *QuickJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8190,7 +8375,7 @@ func (x *QuickJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
 func (*QuickJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *QuickJoin) GetKind() string {
@@ -8234,7 +8419,7 @@ type NewLobby struct {
 
 func (x *NewLobby) Reset() {
 	*x = NewLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8246,7 +8431,7 @@ func (x *NewLobby) String() string {
 func (*NewLobby) ProtoMessage() {}
 
 func (x *NewLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8259,7 +8444,7 @@ func (x *NewLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
 func (*NewLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *NewLobby) GetSettings() *RoomSettings {
@@ -8309,7 +8494,7 @@ type LobbyList struct {
 
 func (x *LobbyList) Reset() {
 	*x = LobbyList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8321,7 +8506,7 @@ func (x *LobbyList) String() string {
 func (*LobbyList) ProtoMessage() {}
 
 func (x *LobbyList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8334,7 +8519,7 @@ func (x *LobbyList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
 func (*LobbyList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *LobbyList) GetKind() string {
@@ -8424,7 +8609,7 @@ type LobbyFilter struct {
 
 func (x *LobbyFilter) Reset() {
 	*x = LobbyFilter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8436,7 +8621,7 @@ func (x *LobbyFilter) String() string {
 func (*LobbyFilter) ProtoMessage() {}
 
 func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8449,7 +8634,7 @@ func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
 func (*LobbyFilter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LobbyFilter) GetKey() string {
@@ -8490,7 +8675,7 @@ type LobbyPage struct {
 
 func (x *LobbyPage) Reset() {
 	*x = LobbyPage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8502,7 +8687,7 @@ func (x *LobbyPage) String() string {
 func (*LobbyPage) ProtoMessage() {}
 
 func (x *LobbyPage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8515,7 +8700,7 @@ func (x *LobbyPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
 func (*LobbyPage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *LobbyPage) GetLobbies() []*ListedLobby {
@@ -8579,7 +8764,7 @@ type ListedLobby struct {
 
 func (x *ListedLobby) Reset() {
 	*x = ListedLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8591,7 +8776,7 @@ func (x *ListedLobby) String() string {
 func (*ListedLobby) ProtoMessage() {}
 
 func (x *ListedLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8604,7 +8789,7 @@ func (x *ListedLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
 func (*ListedLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ListedLobby) GetRoom() string {
@@ -8704,7 +8889,7 @@ type FreeSeats struct {
 
 func (x *FreeSeats) Reset() {
 	*x = FreeSeats{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8716,7 +8901,7 @@ func (x *FreeSeats) String() string {
 func (*FreeSeats) ProtoMessage() {}
 
 func (x *FreeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8729,7 +8914,7 @@ func (x *FreeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
 func (*FreeSeats) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *FreeSeats) GetType() string {
@@ -8762,7 +8947,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8774,7 +8959,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8787,7 +8972,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -8826,7 +9011,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8838,7 +9023,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8851,7 +9036,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -8909,7 +9094,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8921,7 +9106,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8934,7 +9119,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -9002,7 +9187,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9014,7 +9199,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9027,7 +9212,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -9070,7 +9255,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9082,7 +9267,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9095,7 +9280,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -9146,7 +9331,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9158,7 +9343,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9171,7 +9356,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -9235,7 +9420,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9247,7 +9432,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9260,7 +9445,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -9324,7 +9509,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9336,7 +9521,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9349,7 +9534,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -9385,7 +9570,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9397,7 +9582,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9410,7 +9595,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -9491,7 +9676,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9503,7 +9688,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9516,7 +9701,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -9569,7 +9754,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9581,7 +9766,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9594,7 +9779,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -9630,7 +9815,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9642,7 +9827,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9655,7 +9840,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -9706,7 +9891,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9718,7 +9903,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9731,7 +9916,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -9771,7 +9956,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9783,7 +9968,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9796,7 +9981,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -9884,7 +10069,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9896,7 +10081,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9909,7 +10094,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Send) GetRoom() string {
@@ -10000,7 +10185,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10012,7 +10197,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10025,7 +10210,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -10079,7 +10264,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10091,7 +10276,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10104,7 +10289,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Edit) GetRoom() string {
@@ -10167,7 +10352,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10179,7 +10364,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10192,7 +10377,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Delete) GetRoom() string {
@@ -10245,7 +10430,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10257,7 +10442,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10270,7 +10455,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *React) GetRoom() string {
@@ -10330,7 +10515,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10342,7 +10527,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10355,7 +10540,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -10395,7 +10580,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10407,7 +10592,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10420,7 +10605,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Reaction) GetKey() string {
@@ -10463,7 +10648,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10475,7 +10660,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10488,7 +10673,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Pin) GetRoom() string {
@@ -10537,7 +10722,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10549,7 +10734,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10562,7 +10747,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -10608,7 +10793,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10620,7 +10805,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10633,7 +10818,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Pins) GetRoom() string {
@@ -10670,7 +10855,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10682,7 +10867,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10695,7 +10880,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -10728,7 +10913,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10740,7 +10925,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10753,7 +10938,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -10790,7 +10975,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10802,7 +10987,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10815,7 +11000,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -10848,7 +11033,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10860,7 +11045,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10873,7 +11058,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -10922,7 +11107,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10934,7 +11119,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10947,7 +11132,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Append) GetRoom() string {
@@ -11010,7 +11195,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11022,7 +11207,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11035,7 +11220,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -11063,7 +11248,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11075,7 +11260,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11088,7 +11273,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -11141,7 +11326,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11153,7 +11338,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11166,7 +11351,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -11222,7 +11407,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11234,7 +11419,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11247,7 +11432,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -11270,7 +11455,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11282,7 +11467,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11295,7 +11480,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -11333,7 +11518,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11345,7 +11530,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11358,7 +11543,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Cast) GetRoom() string {
@@ -11416,7 +11601,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11428,7 +11613,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11441,7 +11626,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -11506,7 +11691,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11518,7 +11703,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11531,7 +11716,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *History) GetRoom() string {
@@ -11596,7 +11781,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11608,7 +11793,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11621,7 +11806,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -11649,7 +11834,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11661,7 +11846,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11674,7 +11859,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -11697,7 +11882,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11709,7 +11894,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11722,7 +11907,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -11756,7 +11941,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11768,7 +11953,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11781,7 +11966,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Read) GetRoom() string {
@@ -11826,7 +12011,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11838,7 +12023,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11851,7 +12036,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -11881,7 +12066,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11893,7 +12078,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11906,7 +12091,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -11965,7 +12150,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11977,7 +12162,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11990,7 +12175,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -12106,7 +12291,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12118,7 +12303,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12131,7 +12316,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -12177,7 +12362,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12189,7 +12374,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12202,7 +12387,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -12279,7 +12464,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12291,7 +12476,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12304,7 +12489,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -12455,7 +12640,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12467,7 +12652,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12480,7 +12665,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -12685,7 +12870,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12697,7 +12882,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12710,7 +12895,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -12750,7 +12935,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12762,7 +12947,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12775,7 +12960,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -12839,7 +13024,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12851,7 +13036,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12864,7 +13049,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Contact) GetUser() string {
@@ -12899,7 +13084,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12911,7 +13096,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12924,7 +13109,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -12947,7 +13132,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12959,7 +13144,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12972,7 +13157,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -13002,7 +13187,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13014,7 +13199,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13027,7 +13212,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -13067,7 +13252,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13079,7 +13264,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13092,7 +13277,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -13154,7 +13339,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13166,7 +13351,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13179,7 +13364,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Block) GetAdd() []string {
@@ -13232,7 +13417,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13244,7 +13429,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13257,7 +13442,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Publish) GetUser() string {
@@ -13322,7 +13507,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13334,7 +13519,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13347,7 +13532,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -13385,7 +13570,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13397,7 +13582,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13410,7 +13595,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -13454,7 +13639,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13466,7 +13651,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13479,7 +13664,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -13519,7 +13704,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13531,7 +13716,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13544,7 +13729,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -13600,7 +13785,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13612,7 +13797,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13625,7 +13810,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Device) GetProvider() string {
@@ -13666,7 +13851,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13678,7 +13863,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13691,7 +13876,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -13705,7 +13890,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13717,7 +13902,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13730,7 +13915,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -13761,7 +13946,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13773,7 +13958,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13786,7 +13971,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -13840,7 +14025,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13852,7 +14037,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13865,7 +14050,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -13919,7 +14104,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13931,7 +14116,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13944,7 +14129,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -14035,7 +14220,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14047,7 +14232,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14060,7 +14245,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Occupant) GetUser() string {
@@ -14104,7 +14289,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14116,7 +14301,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14129,7 +14314,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -14184,7 +14369,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14196,7 +14381,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14209,7 +14394,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Presence) GetUser() string {
@@ -14327,7 +14512,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14339,7 +14524,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14352,7 +14537,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -14402,7 +14587,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14414,7 +14599,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14427,7 +14612,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -14494,7 +14679,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14506,7 +14691,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14519,7 +14704,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -14591,7 +14776,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14603,7 +14788,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14616,7 +14801,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -14649,7 +14834,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14661,7 +14846,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14674,7 +14859,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -14715,7 +14900,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14727,7 +14912,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14740,7 +14925,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -14782,7 +14967,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14794,7 +14979,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14807,7 +14992,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -14865,7 +15050,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14877,7 +15062,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14890,7 +15075,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -15574,7 +15759,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04data\x18\x16 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x16\n" +
 	"\x06switch\x18< \x01(\bR\x06switch\"#\n" +
 	"\aRoomGet\x12\x18\n" +
-	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xf5\x03\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xa4\x04\n" +
 	"\tRoomState\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -15592,7 +15777,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"mutedUntil\x12&\n" +
 	"\x05lobby\x18\r \x01(\v2\x10.muster.v1.LobbyR\x05lobby\x12\x18\n" +
 	"\x04self\x18\x14 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\x12\x14\n" +
-	"\x05place\x18\x15 \x01(\rR\x05place\x12!\n" +
+	"\x05place\x18\x15 \x01(\rR\x05place\x12-\n" +
+	"\x05match\x18Z \x01(\v2\x17.muster.v1.MatchDetailsR\x05match\x12!\n" +
 	"\fclosed_final\x18- \x01(\bR\vclosedFinal\"\x86\x01\n" +
 	"\fRoomDocument\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
@@ -15729,7 +15915,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04code\x182 \x01(\tR\x04code\x12\x12\n" +
 	"\x04went\x18< \x01(\tR\x04went\x12\x17\n" +
 	"\awent_at\x18> \x01(\x04R\x06wentAt\x12+\n" +
-	"\x05match\x18= \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\"\xe6\x01\n" +
+	"\x05match\x18= \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\"\x81\x02\n" +
 	"\x04Seat\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1c\n" +
 	"\x06number\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06number\x12\x1a\n" +
@@ -15739,12 +15925,28 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06public\x18\x15 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x14\n" +
 	"\x05ready\x18\x1e \x01(\bR\x05ready\x12\x14\n" +
 	"\x05owner\x18\x1f \x01(\bR\x05owner\x12\x1c\n" +
-	"\tsuccessor\x18  \x01(\rR\tsuccessor\"Z\n" +
+	"\tsuccessor\x18  \x01(\rR\tsuccessor\x12\x19\n" +
+	"\bready_by\x18Z \x01(\x04R\areadyBy\"Z\n" +
 	"\n" +
 	"LobbyMatch\x12\x18\n" +
 	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x1a\n" +
-	"\bcomplete\x18\x03 \x01(\bR\bcomplete\"\v\n" +
+	"\bcomplete\x18\x03 \x01(\bR\bcomplete\"\x98\x01\n" +
+	"\fMatchDetails\x12\x18\n" +
+	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x16\n" +
+	"\x06region\x18\x02 \x01(\tR\x06region\x12$\n" +
+	"\n" +
+	"attributes\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\n" +
+	"attributes\x120\n" +
+	"\aplayers\x18\x04 \x03(\v2\x16.muster.v1.MatchPlayerR\aplayers\"\x95\x01\n" +
+	"\vMatchPlayer\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x12\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\x12\x1c\n" +
+	"\x06ticket\x18\x03 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06ticket\x12\x14\n" +
+	"\x05party\x18\x04 \x01(\tR\x05party\x12$\n" +
+	"\n" +
+	"attributes\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\n" +
+	"attributes\"\v\n" +
 	"\tLobbyMine\"g\n" +
 	"\x0eLobbyMineReply\x12(\n" +
 	"\x05seats\x18\x01 \x03(\v2\x12.muster.v1.OwnSeatR\x05seats\x12+\n" +
@@ -15765,7 +15967,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"QueueLeave\x12\x18\n" +
 	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\xc7\x03\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\xdf\x03\n" +
 	"\x06Ticket\x12\x14\n" +
 	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\x12\x18\n" +
 	"\x04pool\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1a\n" +
@@ -15785,7 +15987,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\aregions\x18\r \x01(\tB\x04\x88\xb5\x18\x01R\aregions\x121\n" +
 	"\amembers\x18U \x03(\v2\x17.muster.v1.TicketMemberR\amembers\x12 \n" +
 	"\vunmatchable\x18V \x01(\tR\vunmatchable\x12\x14\n" +
-	"\x05avoid\x18W \x03(\x04R\x05avoid\"N\n" +
+	"\x05avoid\x18W \x03(\x04R\x05avoid\x12\x16\n" +
+	"\x06paused\x18Z \x01(\tR\x06paused\"N\n" +
 	"\fTicketMember\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12$\n" +
 	"\n" +
@@ -16431,7 +16634,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 150)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 152)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -16489,109 +16692,111 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*Lobby)(nil),                     // 53: muster.v1.Lobby
 	(*Seat)(nil),                      // 54: muster.v1.Seat
 	(*LobbyMatch)(nil),                // 55: muster.v1.LobbyMatch
-	(*LobbyMine)(nil),                 // 56: muster.v1.LobbyMine
-	(*LobbyMineReply)(nil),            // 57: muster.v1.LobbyMineReply
-	(*OwnSeat)(nil),                   // 58: muster.v1.OwnSeat
-	(*QueueJoin)(nil),                 // 59: muster.v1.QueueJoin
-	(*QueueLeave)(nil),                // 60: muster.v1.QueueLeave
-	(*Ticket)(nil),                    // 61: muster.v1.Ticket
-	(*TicketMember)(nil),              // 62: muster.v1.TicketMember
-	(*QueueStatus)(nil),               // 63: muster.v1.QueueStatus
-	(*PoolStatus)(nil),                // 64: muster.v1.PoolStatus
-	(*Vacancy)(nil),                   // 65: muster.v1.Vacancy
-	(*QueueClaim)(nil),                // 66: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 67: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 68: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 69: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 70: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 71: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 72: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 73: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 74: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 75: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 76: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 77: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 78: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 79: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 80: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 81: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 82: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 83: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 84: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 85: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 86: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 87: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 88: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 89: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 90: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 91: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 92: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 93: muster.v1.RoomMember
-	(*Send)(nil),                      // 94: muster.v1.Send
-	(*SendReply)(nil),                 // 95: muster.v1.SendReply
-	(*Edit)(nil),                      // 96: muster.v1.Edit
-	(*Delete)(nil),                    // 97: muster.v1.Delete
-	(*React)(nil),                     // 98: muster.v1.React
-	(*Reacted)(nil),                   // 99: muster.v1.Reacted
-	(*Reaction)(nil),                  // 100: muster.v1.Reaction
-	(*Pin)(nil),                       // 101: muster.v1.Pin
-	(*Unpin)(nil),                     // 102: muster.v1.Unpin
-	(*Pins)(nil),                      // 103: muster.v1.Pins
-	(*PinsReply)(nil),                 // 104: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 105: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 106: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 107: muster.v1.Ticks
-	(*Append)(nil),                    // 108: muster.v1.Append
-	(*AppendReply)(nil),               // 109: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 110: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 111: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 112: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 113: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 114: muster.v1.Cast
-	(*CastPush)(nil),                  // 115: muster.v1.CastPush
-	(*History)(nil),                   // 116: muster.v1.History
-	(*Histories)(nil),                 // 117: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 118: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 119: muster.v1.RoomOffset
-	(*Read)(nil),                      // 120: muster.v1.Read
-	(*Conversations)(nil),             // 121: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 122: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 123: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 124: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 125: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 126: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 127: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 128: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 129: muster.v1.MemberChange
-	(*Contact)(nil),                   // 130: muster.v1.Contact
-	(*ContactReply)(nil),              // 131: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 132: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 133: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 134: muster.v1.ContactRow
-	(*Block)(nil),                     // 135: muster.v1.Block
-	(*Publish)(nil),                   // 136: muster.v1.Publish
-	(*PublishReply)(nil),              // 137: muster.v1.PublishReply
-	(*Ack)(nil),                       // 138: muster.v1.Ack
-	(*RoomAck)(nil),                   // 139: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 140: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 141: muster.v1.Device
-	(*WebpushKey)(nil),                // 142: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 143: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 144: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 145: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 146: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 147: muster.v1.Occupant
-	(*DeviceState)(nil),               // 148: muster.v1.DeviceState
-	(*Presence)(nil),                  // 149: muster.v1.Presence
-	(*Self)(nil),                      // 150: muster.v1.Self
-	(*TypingPush)(nil),                // 151: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 152: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 153: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 154: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 155: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 156: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 157: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 158: google.protobuf.FieldOptions
+	(*MatchDetails)(nil),              // 56: muster.v1.MatchDetails
+	(*MatchPlayer)(nil),               // 57: muster.v1.MatchPlayer
+	(*LobbyMine)(nil),                 // 58: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 59: muster.v1.LobbyMineReply
+	(*OwnSeat)(nil),                   // 60: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 61: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 62: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 63: muster.v1.Ticket
+	(*TicketMember)(nil),              // 64: muster.v1.TicketMember
+	(*QueueStatus)(nil),               // 65: muster.v1.QueueStatus
+	(*PoolStatus)(nil),                // 66: muster.v1.PoolStatus
+	(*Vacancy)(nil),                   // 67: muster.v1.Vacancy
+	(*QueueClaim)(nil),                // 68: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 69: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 70: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 71: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 72: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 73: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 74: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 75: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 76: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 77: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 78: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 79: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 80: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 81: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 82: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 83: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 84: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 85: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 86: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 87: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 88: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 89: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 90: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 91: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 92: muster.v1.RoomEnd
+	(*RoomMembers)(nil),               // 93: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 94: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 95: muster.v1.RoomMember
+	(*Send)(nil),                      // 96: muster.v1.Send
+	(*SendReply)(nil),                 // 97: muster.v1.SendReply
+	(*Edit)(nil),                      // 98: muster.v1.Edit
+	(*Delete)(nil),                    // 99: muster.v1.Delete
+	(*React)(nil),                     // 100: muster.v1.React
+	(*Reacted)(nil),                   // 101: muster.v1.Reacted
+	(*Reaction)(nil),                  // 102: muster.v1.Reaction
+	(*Pin)(nil),                       // 103: muster.v1.Pin
+	(*Unpin)(nil),                     // 104: muster.v1.Unpin
+	(*Pins)(nil),                      // 105: muster.v1.Pins
+	(*PinsReply)(nil),                 // 106: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 107: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 108: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 109: muster.v1.Ticks
+	(*Append)(nil),                    // 110: muster.v1.Append
+	(*AppendReply)(nil),               // 111: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 112: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 113: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 114: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 115: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 116: muster.v1.Cast
+	(*CastPush)(nil),                  // 117: muster.v1.CastPush
+	(*History)(nil),                   // 118: muster.v1.History
+	(*Histories)(nil),                 // 119: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 120: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 121: muster.v1.RoomOffset
+	(*Read)(nil),                      // 122: muster.v1.Read
+	(*Conversations)(nil),             // 123: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 124: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 125: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 126: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 127: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 128: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 129: muster.v1.RoomMessage
+	(*RoomChange)(nil),                // 130: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 131: muster.v1.MemberChange
+	(*Contact)(nil),                   // 132: muster.v1.Contact
+	(*ContactReply)(nil),              // 133: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 134: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 135: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 136: muster.v1.ContactRow
+	(*Block)(nil),                     // 137: muster.v1.Block
+	(*Publish)(nil),                   // 138: muster.v1.Publish
+	(*PublishReply)(nil),              // 139: muster.v1.PublishReply
+	(*Ack)(nil),                       // 140: muster.v1.Ack
+	(*RoomAck)(nil),                   // 141: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 142: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 143: muster.v1.Device
+	(*WebpushKey)(nil),                // 144: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 145: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 146: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 147: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 148: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 149: muster.v1.Occupant
+	(*DeviceState)(nil),               // 150: muster.v1.DeviceState
+	(*Presence)(nil),                  // 151: muster.v1.Presence
+	(*Self)(nil),                      // 152: muster.v1.Self
+	(*TypingPush)(nil),                // 153: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 154: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 155: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 156: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 157: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 158: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 159: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 160: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -16614,56 +16819,56 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	130, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	132, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	135, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	136, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	138, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	140, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	141, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	132, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	134, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	137, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	138, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	140, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	142, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	143, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
 	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	94,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
-	116, // 30: muster.v1.Command.history:type_name -> muster.v1.History
-	72,  // 31: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	80,  // 32: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	81,  // 33: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	82,  // 34: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	91,  // 35: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	120, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
-	121, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	125, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	96,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
+	118, // 30: muster.v1.Command.history:type_name -> muster.v1.History
+	74,  // 31: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	82,  // 32: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	83,  // 33: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	84,  // 34: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	93,  // 35: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	122, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
+	123, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	127, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	44,  // 39: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	90,  // 40: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	96,  // 41: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	97,  // 42: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	114, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	117, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	98,  // 45: muster.v1.Command.react:type_name -> muster.v1.React
-	105, // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	108, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
-	111, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	89,  // 49: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	83,  // 50: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	84,  // 51: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	85,  // 52: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	86,  // 53: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	87,  // 54: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	92,  // 40: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	98,  // 41: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	99,  // 42: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	116, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	119, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	100, // 45: muster.v1.Command.react:type_name -> muster.v1.React
+	107, // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	110, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
+	113, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	91,  // 49: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	85,  // 50: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	86,  // 51: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	87,  // 52: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	88,  // 53: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	89,  // 54: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
 	49,  // 55: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
 	51,  // 56: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
 	52,  // 57: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	142, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	75,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	56,  // 60: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	59,  // 61: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	60,  // 62: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	66,  // 63: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	68,  // 64: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	71,  // 65: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	63,  // 66: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	101, // 67: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	102, // 68: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	103, // 69: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	144, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	77,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	58,  // 60: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	61,  // 61: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	62,  // 62: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	68,  // 63: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	70,  // 64: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	73,  // 65: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	65,  // 66: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	103, // 67: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	104, // 68: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	105, // 69: muster.v1.Command.pins:type_name -> muster.v1.Pins
 	13,  // 70: muster.v1.Reply.error:type_name -> muster.v1.Error
 	16,  // 71: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
 	18,  // 72: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
@@ -16681,68 +16886,68 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	36,  // 84: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
 	12,  // 85: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
 	39,  // 86: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	131, // 87: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	133, // 88: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	133, // 87: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	135, // 88: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
 	12,  // 89: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	137, // 90: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	139, // 90: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
 	12,  // 91: muster.v1.Reply.ack:type_name -> muster.v1.Empty
 	12,  // 92: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
 	12,  // 93: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	157, // 94: muster.v1.Reply.push:type_name -> muster.v1.Push
+	159, // 94: muster.v1.Reply.push:type_name -> muster.v1.Push
 	42,  // 95: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
 	42,  // 96: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	95,  // 97: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	126, // 98: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	97,  // 97: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	128, // 98: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
 	42,  // 99: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
 	12,  // 100: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
 	42,  // 101: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
 	42,  // 102: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	92,  // 103: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	123, // 104: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	122, // 105: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	94,  // 103: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	125, // 104: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	124, // 105: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
 	12,  // 106: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
 	42,  // 107: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
 	12,  // 108: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	95,  // 109: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	95,  // 110: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	97,  // 109: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	97,  // 110: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
 	12,  // 111: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	118, // 112: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	99,  // 113: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	106, // 114: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	109, // 115: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	112, // 116: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	120, // 112: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	101, // 113: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	108, // 114: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	111, // 115: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	114, // 116: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
 	12,  // 117: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
 	42,  // 118: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
 	42,  // 119: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
 	42,  // 120: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
 	42,  // 121: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	88,  // 122: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	90,  // 122: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
 	12,  // 123: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
 	42,  // 124: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
 	12,  // 125: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	143, // 126: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	77,  // 127: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	57,  // 128: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	61,  // 129: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	145, // 126: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	79,  // 127: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	59,  // 128: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	63,  // 129: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
 	12,  // 130: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	67,  // 131: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	70,  // 132: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	69,  // 131: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	72,  // 132: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
 	12,  // 133: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	64,  // 134: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	66,  // 134: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
 	12,  // 135: muster.v1.Reply.pin:type_name -> muster.v1.Empty
 	12,  // 136: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	104, // 137: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	78,  // 138: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	106, // 137: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	80,  // 138: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
 	1,   // 139: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
 	35,  // 140: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
 	15,  // 141: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	149, // 142: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	151, // 142: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
 	36,  // 143: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	150, // 144: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	144, // 145: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	122, // 146: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	149, // 147: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	149, // 148: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	152, // 144: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	146, // 145: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	124, // 146: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	151, // 147: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	151, // 148: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
 	31,  // 149: muster.v1.Audience.state:type_name -> muster.v1.Rule
 	31,  // 150: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
 	31,  // 151: muster.v1.Audience.status:type_name -> muster.v1.Rule
@@ -16752,112 +16957,114 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	31,  // 155: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
 	33,  // 156: muster.v1.Audience.grant:type_name -> muster.v1.Grant
 	31,  // 157: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	147, // 158: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	149, // 158: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
 	13,  // 159: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	147, // 160: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	149, // 160: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
 	45,  // 161: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
 	43,  // 162: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
 	48,  // 163: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
 	45,  // 164: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
 	43,  // 165: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
 	53,  // 166: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	45,  // 167: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	43,  // 168: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	46,  // 169: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	47,  // 170: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	50,  // 171: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	48,  // 172: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	54,  // 173: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	55,  // 174: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	58,  // 175: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	61,  // 176: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	62,  // 177: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	79,  // 178: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	62,  // 179: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	61,  // 180: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	65,  // 181: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	69,  // 182: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 183: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	73,  // 184: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	75,  // 185: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	76,  // 186: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	74,  // 187: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 188: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 189: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	76,  // 190: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	78,  // 191: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	79,  // 192: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	93,  // 193: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	100, // 194: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	127, // 195: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	113, // 196: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	94,  // 197: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	119, // 198: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	126, // 199: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	123, // 200: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	127, // 201: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	124, // 202: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	107, // 203: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	127, // 204: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 205: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	107, // 206: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	129, // 207: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	128, // 208: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	100, // 209: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	99,  // 210: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 211: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	45,  // 212: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 213: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 214: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	134, // 215: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	134, // 216: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	139, // 217: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	146, // 218: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	145, // 219: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 220: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 221: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 222: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 223: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 224: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	148, // 225: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 226: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	149, // 227: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 228: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 229: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	147, // 230: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	147, // 231: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	153, // 232: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 233: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	149, // 234: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	150, // 235: muster.v1.Push.self:type_name -> muster.v1.Self
-	151, // 236: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	152, // 237: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	154, // 238: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	155, // 239: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	156, // 240: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	144, // 241: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	134, // 242: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	127, // 243: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	123, // 244: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	115, // 245: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	107, // 246: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	99,  // 247: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	110, // 248: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	77,  // 249: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	61,  // 250: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	158, // 251: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	158, // 252: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	158, // 253: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	158, // 254: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	158, // 255: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	158, // 256: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 257: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 258: muster.v1.http:type_name -> muster.v1.Route
-	259, // [259:259] is the sub-list for method output_type
-	259, // [259:259] is the sub-list for method input_type
-	257, // [257:259] is the sub-list for extension type_name
-	251, // [251:257] is the sub-list for extension extendee
-	0,   // [0:251] is the sub-list for field type_name
+	56,  // 167: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	45,  // 168: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	43,  // 169: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	46,  // 170: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	47,  // 171: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	50,  // 172: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	48,  // 173: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	54,  // 174: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	55,  // 175: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	57,  // 176: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	60,  // 177: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	63,  // 178: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	64,  // 179: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	81,  // 180: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	64,  // 181: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	63,  // 182: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	67,  // 183: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	71,  // 184: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 185: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	75,  // 186: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	77,  // 187: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	78,  // 188: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	76,  // 189: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 190: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 191: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	78,  // 192: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	80,  // 193: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	81,  // 194: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	95,  // 195: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	102, // 196: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	129, // 197: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	115, // 198: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	96,  // 199: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	121, // 200: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	128, // 201: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	125, // 202: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	129, // 203: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	126, // 204: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	109, // 205: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	129, // 206: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 207: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	109, // 208: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	131, // 209: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	130, // 210: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	102, // 211: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	101, // 212: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 213: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	45,  // 214: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 215: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 216: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	136, // 217: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	136, // 218: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	141, // 219: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	148, // 220: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	147, // 221: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 222: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 223: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 224: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 225: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 226: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	150, // 227: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 228: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	151, // 229: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 230: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 231: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	149, // 232: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	149, // 233: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	155, // 234: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 235: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	151, // 236: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	152, // 237: muster.v1.Push.self:type_name -> muster.v1.Self
+	153, // 238: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	154, // 239: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	156, // 240: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	157, // 241: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	158, // 242: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	146, // 243: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	136, // 244: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	129, // 245: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	125, // 246: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	117, // 247: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	109, // 248: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	101, // 249: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	112, // 250: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	79,  // 251: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	63,  // 252: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	160, // 253: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	160, // 254: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	160, // 255: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	160, // 256: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	160, // 257: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	160, // 258: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 259: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 260: muster.v1.http:type_name -> muster.v1.Route
+	261, // [261:261] is the sub-list for method output_type
+	261, // [261:261] is the sub-list for method input_type
+	259, // [259:261] is the sub-list for extension type_name
+	253, // [253:259] is the sub-list for extension extendee
+	0,   // [0:253] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -17010,17 +17217,17 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[25].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[37].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[38].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[56].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[78].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[108].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[117].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[58].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[80].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[110].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[119].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   150,
+			NumMessages:   152,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

@@ -39,6 +39,10 @@ type Head struct {
 	Awaited       []string               `protobuf:"bytes,64,rep,name=awaited,proto3" json:"awaited,omitempty"` // the players of the match, until all have joined
 	Life          *Life                  `protobuf:"bytes,30,opt,name=life,proto3" json:"life,omitempty"`
 	Backfill      *Backfill              `protobuf:"bytes,85,opt,name=backfill,proto3" json:"backfill,omitempty"` // absent unless the match's pool refills it
+	Rules         *MatchRules            `protobuf:"bytes,90,opt,name=rules,proto3" json:"rules,omitempty"`
+	Subscriptions []*Subscription        `protobuf:"bytes,91,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`                     // for a party: its tickets, oldest first
+	RosterDigest  uint64                 `protobuf:"fixed64,92,opt,name=roster_digest,json=rosterDigest,proto3" json:"roster_digest,omitempty"` // of the Roster that they were sent last
+	Running       bool                   `protobuf:"varint,93,opt,name=running,proto3" json:"running,omitempty"`                                // Holding.running, as the players' seats actors were last sent it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -157,6 +161,34 @@ func (x *Head) GetBackfill() *Backfill {
 	return nil
 }
 
+func (x *Head) GetRules() *MatchRules {
+	if x != nil {
+		return x.Rules
+	}
+	return nil
+}
+
+func (x *Head) GetSubscriptions() []*Subscription {
+	if x != nil {
+		return x.Subscriptions
+	}
+	return nil
+}
+
+func (x *Head) GetRosterDigest() uint64 {
+	if x != nil {
+		return x.RosterDigest
+	}
+	return 0
+}
+
+func (x *Head) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
 // Seat is the place of one user.
 type Seat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -165,6 +197,7 @@ type Seat struct {
 	Lost          int64                  `protobuf:"varint,30,opt,name=lost,proto3" json:"lost,omitempty"`              // since when the user has been disconnected
 	Reservation   *GroupReservation      `protobuf:"bytes,60,opt,name=reservation,proto3" json:"reservation,omitempty"` // in an exclusive group, unless the seat is only reserved
 	Attributes    string                 `protobuf:"bytes,85,opt,name=attributes,proto3" json:"attributes,omitempty"`   // Player.attributes, if the seat was given by a pool
+	Details       *wire.MatchPlayer      `protobuf:"bytes,90,opt,name=details,proto3" json:"details,omitempty"`         // Player.details, likewise
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -234,6 +267,13 @@ func (x *Seat) GetAttributes() string {
 	return ""
 }
 
+func (x *Seat) GetDetails() *wire.MatchPlayer {
+	if x != nil {
+		return x.Details
+	}
+	return nil
+}
+
 // Pass is an invite, or a place on the waitlist.
 type Pass struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -299,7 +339,7 @@ var File_actors_lobby_seating_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\n" +
-	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\x8d\x03\n" +
+	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\xbe\x04\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
 	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
@@ -312,7 +352,11 @@ const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\x05match\x18? \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\x12\x18\n" +
 	"\aawaited\x18@ \x03(\tR\aawaited\x12&\n" +
 	"\x04life\x18\x1e \x01(\v2\x12.muster.lobby.LifeR\x04life\x122\n" +
-	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\"\xb7\x01\n" +
+	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\x12.\n" +
+	"\x05rules\x18Z \x01(\v2\x18.muster.lobby.MatchRulesR\x05rules\x12@\n" +
+	"\rsubscriptions\x18[ \x03(\v2\x1a.muster.lobby.SubscriptionR\rsubscriptions\x12#\n" +
+	"\rroster_digest\x18\\ \x01(\x06R\frosterDigest\x12\x18\n" +
+	"\arunning\x18] \x01(\bR\arunning\"\xe9\x01\n" +
 	"\x04Seat\x12%\n" +
 	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
 	"\x04self\x18\x14 \x01(\tR\x04self\x12\x12\n" +
@@ -320,7 +364,8 @@ const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\vreservation\x18< \x01(\v2\x1e.muster.lobby.GroupReservationR\vreservation\x12\x1e\n" +
 	"\n" +
 	"attributes\x18U \x01(\tR\n" +
-	"attributes\"H\n" +
+	"attributes\x120\n" +
+	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\"H\n" +
 	"\x04Pass\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x03R\x05until\x12\x16\n" +
@@ -347,21 +392,27 @@ var file_actors_lobby_seating_lobby_proto_goTypes = []any{
 	(*wire.LobbyMatch)(nil),  // 4: muster.v1.LobbyMatch
 	(*Life)(nil),             // 5: muster.lobby.Life
 	(*Backfill)(nil),         // 6: muster.lobby.Backfill
-	(*wire.Seat)(nil),        // 7: muster.v1.Seat
-	(*GroupReservation)(nil), // 8: muster.lobby.GroupReservation
+	(*MatchRules)(nil),       // 7: muster.lobby.MatchRules
+	(*Subscription)(nil),     // 8: muster.lobby.Subscription
+	(*wire.Seat)(nil),        // 9: muster.v1.Seat
+	(*GroupReservation)(nil), // 10: muster.lobby.GroupReservation
+	(*wire.MatchPlayer)(nil), // 11: muster.v1.MatchPlayer
 }
 var file_actors_lobby_seating_lobby_proto_depIdxs = []int32{
-	3, // 0: muster.lobby.Head.status:type_name -> muster.v1.Lobby
-	4, // 1: muster.lobby.Head.match:type_name -> muster.v1.LobbyMatch
-	5, // 2: muster.lobby.Head.life:type_name -> muster.lobby.Life
-	6, // 3: muster.lobby.Head.backfill:type_name -> muster.lobby.Backfill
-	7, // 4: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
-	8, // 5: muster.lobby.Seat.reservation:type_name -> muster.lobby.GroupReservation
-	6, // [6:6] is the sub-list for method output_type
-	6, // [6:6] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	3,  // 0: muster.lobby.Head.status:type_name -> muster.v1.Lobby
+	4,  // 1: muster.lobby.Head.match:type_name -> muster.v1.LobbyMatch
+	5,  // 2: muster.lobby.Head.life:type_name -> muster.lobby.Life
+	6,  // 3: muster.lobby.Head.backfill:type_name -> muster.lobby.Backfill
+	7,  // 4: muster.lobby.Head.rules:type_name -> muster.lobby.MatchRules
+	8,  // 5: muster.lobby.Head.subscriptions:type_name -> muster.lobby.Subscription
+	9,  // 6: muster.lobby.Seat.shown:type_name -> muster.v1.Seat
+	10, // 7: muster.lobby.Seat.reservation:type_name -> muster.lobby.GroupReservation
+	11, // 8: muster.lobby.Seat.details:type_name -> muster.v1.MatchPlayer
+	9,  // [9:9] is the sub-list for method output_type
+	9,  // [9:9] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_actors_lobby_seating_lobby_proto_init() }

@@ -183,7 +183,7 @@ func (x MatchNews_What) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use MatchNews_What.Descriptor instead.
 func (MatchNews_What) EnumDescriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{9, 0}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{13, 0}
 }
 
 // Holding is the state of a user's seat in a lobby, or of their ticket in a queue. Their seats actor stores it.
@@ -192,11 +192,16 @@ type Holding struct {
 	Stage         Holding_Stage          `protobuf:"varint,1,opt,name=stage,proto3,enum=muster.lobby.Holding_Stage" json:"stage,omitempty"`
 	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // identifies the reservation; never reused
 	Group         string                 `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
-	Max           uint32                 `protobuf:"varint,4,opt,name=max,proto3" json:"max,omitempty"`       // how many the user may have in the group
-	Switch        bool                   `protobuf:"varint,5,opt,name=switch,proto3" json:"switch,omitempty"` // release another one to make room for this one
-	Ticket        *wire.Ticket           `protobuf:"bytes,6,opt,name=ticket,proto3" json:"ticket,omitempty"`  // absent for a seat
-	Order         uint64                 `protobuf:"varint,7,opt,name=order,proto3" json:"order,omitempty"`   // only in the stored row: the order among the user's holdings
-	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`   // only in the stored row of a party's seat: the party was sent PLAYS
+	Max           uint32                 `protobuf:"varint,4,opt,name=max,proto3" json:"max,omitempty"`            // how many the user may have in the group
+	Switch        bool                   `protobuf:"varint,5,opt,name=switch,proto3" json:"switch,omitempty"`      // release another one to make room for this one
+	Ticket        *wire.Ticket           `protobuf:"bytes,6,opt,name=ticket,proto3" json:"ticket,omitempty"`       // absent for a seat
+	Order         uint64                 `protobuf:"varint,7,opt,name=order,proto3" json:"order,omitempty"`        // only in the stored row: the order among the user's holdings
+	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`        // only in the stored row of a party's seat: the party was sent PLAYS
+	Attended      bool                   `protobuf:"varint,90,opt,name=attended,proto3" json:"attended,omitempty"` // for a ticket: it needs its users to be connected
+	Running       bool                   `protobuf:"varint,91,opt,name=running,proto3" json:"running,omitempty"`   // for a seat: the user is a player in a game that is being launched or played
+	Pool          string                 `protobuf:"bytes,92,opt,name=pool,proto3" json:"pool,omitempty"`          // for a seat: the pool whose match had reserved it
+	Recheck       bool                   `protobuf:"varint,93,opt,name=recheck,proto3" json:"recheck,omitempty"`   // for a ticket: the queue may have missed a Pause, and asks for the current one
+	Paused        string                 `protobuf:"bytes,94,opt,name=paused,proto3" json:"paused,omitempty"`      // only in the stored row of a ticket: the cause in the last Pause
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -287,12 +292,48 @@ func (x *Holding) GetPlays() bool {
 	return false
 }
 
+func (x *Holding) GetAttended() bool {
+	if x != nil {
+		return x.Attended
+	}
+	return false
+}
+
+func (x *Holding) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
+func (x *Holding) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+func (x *Holding) GetRecheck() bool {
+	if x != nil {
+		return x.Recheck
+	}
+	return false
+}
+
+func (x *Holding) GetPaused() string {
+	if x != nil {
+		return x.Paused
+	}
+	return ""
+}
+
 // Verdict is a seats actor's decision about a holding.
 type Verdict struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	What          Verdict_What           `protobuf:"varint,1,opt,name=what,proto3,enum=muster.lobby.Verdict_What" json:"what,omitempty"`
 	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
-	Holder        string                 `protobuf:"bytes,3,opt,name=holder,proto3" json:"holder,omitempty"` // with ELSEWHERE: the lobby, or the pool
+	Holder        string                 `protobuf:"bytes,3,opt,name=holder,proto3" json:"holder,omitempty"`  // with ELSEWHERE: the lobby, or the pool; with LEFT: the lobby of the user's new seat
+	Reason        string                 `protobuf:"bytes,90,opt,name=reason,proto3" json:"reason,omitempty"` // with LEFT: why the ticket ends; empty if the user has left its party
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -348,6 +389,273 @@ func (x *Verdict) GetHolder() string {
 	return ""
 }
 
+func (x *Verdict) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+// Pause tells a queue whether one user of a ticket can be matched now. It replaces the previous one.
+type Pause struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	Cause         string                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"` // a value of Ticket.paused; empty if the user can be matched
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pause) Reset() {
+	*x = Pause{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pause) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pause) ProtoMessage() {}
+
+func (x *Pause) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pause.ProtoReflect.Descriptor instead.
+func (*Pause) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Pause) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
+}
+
+func (x *Pause) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+// Subscription asks a party to send its Roster to a queue, now and after every change.
+type Subscription struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	End           bool                   `protobuf:"varint,2,opt,name=end,proto3" json:"end,omitempty"`  // stop sending it
+	Pool          string                 `protobuf:"bytes,3,opt,name=pool,proto3" json:"pool,omitempty"` // only in the party's row
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Subscription) Reset() {
+	*x = Subscription{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Subscription) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Subscription) ProtoMessage() {}
+
+func (x *Subscription) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
+func (*Subscription) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Subscription) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
+}
+
+func (x *Subscription) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+func (x *Subscription) GetPool() string {
+	if x != nil {
+		return x.Pool
+	}
+	return ""
+}
+
+// Roster lists the members of a party. It has none if the party has ended.
+type Roster struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"` // only in a message: that of the Subscription
+	Owner         string                 `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
+	Members       []*wire.TicketMember   `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"` // by seat number, with the attributes in their tokens
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Roster) Reset() {
+	*x = Roster{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Roster) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Roster) ProtoMessage() {}
+
+func (x *Roster) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Roster.ProtoReflect.Descriptor instead.
+func (*Roster) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Roster) GetTicket() uint64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
+}
+
+func (x *Roster) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *Roster) GetMembers() []*wire.TicketMember {
+	if x != nil {
+		return x.Members
+	}
+	return nil
+}
+
+// MatchRules are the rules that a pool sets for the lobby of a match.
+type MatchRules struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	PlayerOwned   bool                   `protobuf:"varint,1,opt,name=player_owned,json=playerOwned,proto3" json:"player_owned,omitempty"`
+	FixedTeams    bool                   `protobuf:"varint,2,opt,name=fixed_teams,json=fixedTeams,proto3" json:"fixed_teams,omitempty"` // the pool has assigned the seat types
+	ReadyMs       int64                  `protobuf:"varint,3,opt,name=ready_ms,json=readyMs,proto3" json:"ready_ms,omitempty"`          // 0 if players can take any time to get ready
+	Attributes    string                 `protobuf:"bytes,4,opt,name=attributes,proto3" json:"attributes,omitempty"`                    // MatchDetails.attributes
+	Size          uint32                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`                               // the number of players that were matched
+	Played        bool                   `protobuf:"varint,6,opt,name=played,proto3" json:"played,omitempty"`                           // only in the lobby's row: a game has started
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MatchRules) Reset() {
+	*x = MatchRules{}
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MatchRules) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MatchRules) ProtoMessage() {}
+
+func (x *MatchRules) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MatchRules.ProtoReflect.Descriptor instead.
+func (*MatchRules) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *MatchRules) GetPlayerOwned() bool {
+	if x != nil {
+		return x.PlayerOwned
+	}
+	return false
+}
+
+func (x *MatchRules) GetFixedTeams() bool {
+	if x != nil {
+		return x.FixedTeams
+	}
+	return false
+}
+
+func (x *MatchRules) GetReadyMs() int64 {
+	if x != nil {
+		return x.ReadyMs
+	}
+	return 0
+}
+
+func (x *MatchRules) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
+}
+
+func (x *MatchRules) GetSize() uint32 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *MatchRules) GetPlayed() bool {
+	if x != nil {
+		return x.Played
+	}
+	return false
+}
+
 // GroupReservation is the state of a seat's reservation with its user's seats actor.
 type GroupReservation struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -365,7 +673,7 @@ type GroupReservation struct {
 
 func (x *GroupReservation) Reset() {
 	*x = GroupReservation{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[2]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -377,7 +685,7 @@ func (x *GroupReservation) String() string {
 func (*GroupReservation) ProtoMessage() {}
 
 func (x *GroupReservation) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[2]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -390,7 +698,7 @@ func (x *GroupReservation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupReservation.ProtoReflect.Descriptor instead.
 func (*GroupReservation) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{2}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *GroupReservation) GetNumber() uint64 {
@@ -455,13 +763,14 @@ type Match struct {
 	Shown         *wire.LobbyMatch       `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"`
 	Players       []*Player              `protobuf:"bytes,2,rep,name=players,proto3" json:"players,omitempty"`
 	Backfill      *Backfill              `protobuf:"bytes,85,opt,name=backfill,proto3" json:"backfill,omitempty"` // absent unless the pool refills its matches
+	Rules         *MatchRules            `protobuf:"bytes,90,opt,name=rules,proto3" json:"rules,omitempty"`       // absent if the queue's node runs an earlier release
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Match) Reset() {
 	*x = Match{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[3]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -473,7 +782,7 @@ func (x *Match) String() string {
 func (*Match) ProtoMessage() {}
 
 func (x *Match) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[3]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -486,7 +795,7 @@ func (x *Match) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Match.ProtoReflect.Descriptor instead.
 func (*Match) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{3}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Match) GetShown() *wire.LobbyMatch {
@@ -510,18 +819,26 @@ func (x *Match) GetBackfill() *Backfill {
 	return nil
 }
 
+func (x *Match) GetRules() *MatchRules {
+	if x != nil {
+		return x.Rules
+	}
+	return nil
+}
+
 type Player struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Type          string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
 	Attributes    string                 `protobuf:"bytes,85,opt,name=attributes,proto3" json:"attributes,omitempty"` // with backfill: those of the player's ticket that the pool's rules use, as JSON
+	Details       *wire.MatchPlayer      `protobuf:"bytes,90,opt,name=details,proto3" json:"details,omitempty"`       // without the user and the type
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Player) Reset() {
 	*x = Player{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[4]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -533,7 +850,7 @@ func (x *Player) String() string {
 func (*Player) ProtoMessage() {}
 
 func (x *Player) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[4]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -546,7 +863,7 @@ func (x *Player) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Player.ProtoReflect.Descriptor instead.
 func (*Player) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{4}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Player) GetUser() string {
@@ -570,6 +887,13 @@ func (x *Player) GetAttributes() string {
 	return ""
 }
 
+func (x *Player) GetDetails() *wire.MatchPlayer {
+	if x != nil {
+		return x.Details
+	}
+	return nil
+}
+
 // Backfill is what the lobby of a match stores in order to get more players from its pool.
 type Backfill struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -585,7 +909,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -597,7 +921,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[5]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -610,7 +934,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{5}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Backfill) GetSize() uint32 {
@@ -672,7 +996,7 @@ type Vacancy struct {
 
 func (x *Vacancy) Reset() {
 	*x = Vacancy{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -684,7 +1008,7 @@ func (x *Vacancy) String() string {
 func (*Vacancy) ProtoMessage() {}
 
 func (x *Vacancy) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[6]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -697,7 +1021,7 @@ func (x *Vacancy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vacancy.ProtoReflect.Descriptor instead.
 func (*Vacancy) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{6}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Vacancy) GetFree() uint32 {
@@ -767,7 +1091,7 @@ type Fill struct {
 
 func (x *Fill) Reset() {
 	*x = Fill{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -779,7 +1103,7 @@ func (x *Fill) String() string {
 func (*Fill) ProtoMessage() {}
 
 func (x *Fill) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[7]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -792,7 +1116,7 @@ func (x *Fill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fill.ProtoReflect.Descriptor instead.
 func (*Fill) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{7}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Fill) GetTicket() uint64 {
@@ -820,7 +1144,7 @@ type Blocks struct {
 
 func (x *Blocks) Reset() {
 	*x = Blocks{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[8]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -832,7 +1156,7 @@ func (x *Blocks) String() string {
 func (*Blocks) ProtoMessage() {}
 
 func (x *Blocks) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[8]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -845,7 +1169,7 @@ func (x *Blocks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocks.ProtoReflect.Descriptor instead.
 func (*Blocks) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{8}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Blocks) GetTicket() uint64 {
@@ -874,7 +1198,7 @@ type MatchNews struct {
 
 func (x *MatchNews) Reset() {
 	*x = MatchNews{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[9]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -886,7 +1210,7 @@ func (x *MatchNews) String() string {
 func (*MatchNews) ProtoMessage() {}
 
 func (x *MatchNews) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[9]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -899,7 +1223,7 @@ func (x *MatchNews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchNews.ProtoReflect.Descriptor instead.
 func (*MatchNews) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{9}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *MatchNews) GetWhat() MatchNews_What {
@@ -942,6 +1266,9 @@ type Message struct {
 	//	*Message_Fill
 	//	*Message_Blocks
 	//	*Message_BlocksChanged
+	//	*Message_Pause
+	//	*Message_Subscription
+	//	*Message_Roster
 	What          isMessage_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -949,7 +1276,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[10]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -961,7 +1288,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[10]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -974,7 +1301,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{10}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -1101,6 +1428,33 @@ func (x *Message) GetBlocksChanged() bool {
 	return false
 }
 
+func (x *Message) GetPause() *Pause {
+	if x != nil {
+		if x, ok := x.What.(*Message_Pause); ok {
+			return x.Pause
+		}
+	}
+	return nil
+}
+
+func (x *Message) GetSubscription() *Subscription {
+	if x != nil {
+		if x, ok := x.What.(*Message_Subscription); ok {
+			return x.Subscription
+		}
+	}
+	return nil
+}
+
+func (x *Message) GetRoster() *Roster {
+	if x != nil {
+		if x, ok := x.What.(*Message_Roster); ok {
+			return x.Roster
+		}
+	}
+	return nil
+}
+
 type isMessage_What interface {
 	isMessage_What()
 }
@@ -1157,6 +1511,18 @@ type Message_BlocksChanged struct {
 	BlocksChanged bool `protobuf:"varint,128,opt,name=blocks_changed,json=blocksChanged,proto3,oneof"` // from a user to their seats actor
 }
 
+type Message_Pause struct {
+	Pause *Pause `protobuf:"bytes,130,opt,name=pause,proto3,oneof"` // from a seats actor to a queue
+}
+
+type Message_Subscription struct {
+	Subscription *Subscription `protobuf:"bytes,131,opt,name=subscription,proto3,oneof"` // from a queue to a party
+}
+
+type Message_Roster struct {
+	Roster *Roster `protobuf:"bytes,132,opt,name=roster,proto3,oneof"` // from a party to a queue
+}
+
 func (*Message_Erased) isMessage_What() {}
 
 func (*Message_Code) isMessage_What() {}
@@ -1183,6 +1549,12 @@ func (*Message_Blocks) isMessage_What() {}
 
 func (*Message_BlocksChanged) isMessage_What() {}
 
+func (*Message_Pause) isMessage_What() {}
+
+func (*Message_Subscription) isMessage_What() {}
+
+func (*Message_Roster) isMessage_What() {}
+
 // CodeHolder is the row of a code that a lobby owns.
 type CodeHolder struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1193,7 +1565,7 @@ type CodeHolder struct {
 
 func (x *CodeHolder) Reset() {
 	*x = CodeHolder{}
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[11]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1205,7 +1577,7 @@ func (x *CodeHolder) String() string {
 func (*CodeHolder) ProtoMessage() {}
 
 func (x *CodeHolder) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_lobby_seating_messages_proto_msgTypes[11]
+	mi := &file_actors_lobby_seating_messages_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1218,7 +1590,7 @@ func (x *CodeHolder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CodeHolder.ProtoReflect.Descriptor instead.
 func (*CodeHolder) Descriptor() ([]byte, []int) {
-	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{11}
+	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CodeHolder) GetRoom() string {
@@ -1232,7 +1604,7 @@ var File_actors_lobby_seating_messages_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\n" +
-	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x99\x02\n" +
+	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x95\x03\n" +
 	"\aHolding\x121\n" +
 	"\x05stage\x18\x01 \x01(\x0e2\x1b.muster.lobby.Holding.StageR\x05stage\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
@@ -1241,15 +1613,21 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\x06switch\x18\x05 \x01(\bR\x06switch\x12)\n" +
 	"\x06ticket\x18\x06 \x01(\v2\x11.muster.v1.TicketR\x06ticket\x12\x14\n" +
 	"\x05order\x18\a \x01(\x04R\x05order\x12\x14\n" +
-	"\x05plays\x18\b \x01(\bR\x05plays\",\n" +
+	"\x05plays\x18\b \x01(\bR\x05plays\x12\x1a\n" +
+	"\battended\x18Z \x01(\bR\battended\x12\x18\n" +
+	"\arunning\x18[ \x01(\bR\arunning\x12\x12\n" +
+	"\x04pool\x18\\ \x01(\tR\x04pool\x12\x18\n" +
+	"\arecheck\x18] \x01(\bR\arecheck\x12\x16\n" +
+	"\x06paused\x18^ \x01(\tR\x06paused\",\n" +
 	"\x05Stage\x12\r\n" +
 	"\tREQUESTED\x10\x00\x12\t\n" +
 	"\x05TAKEN\x10\x01\x12\t\n" +
-	"\x05FREED\x10\x02\"\xc5\x01\n" +
+	"\x05FREED\x10\x02\"\xdd\x01\n" +
 	"\aVerdict\x12.\n" +
 	"\x04what\x18\x01 \x01(\x0e2\x1a.muster.lobby.Verdict.WhatR\x04what\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
-	"\x06holder\x18\x03 \x01(\tR\x06holder\"Z\n" +
+	"\x06holder\x18\x03 \x01(\tR\x06holder\x12\x16\n" +
+	"\x06reason\x18Z \x01(\tR\x06reason\"Z\n" +
 	"\x04What\x12\v\n" +
 	"\aGRANTED\x10\x00\x12\r\n" +
 	"\tELSEWHERE\x10\x01\x12\b\n" +
@@ -1257,7 +1635,29 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\bREPLACED\x10\x03\x12\b\n" +
 	"\x04LEFT\x10\x04\x12\t\n" +
 	"\x05PLAYS\x10\x05\x12\t\n" +
-	"\x05RESTS\x10\x06\"\xe3\x01\n" +
+	"\x05RESTS\x10\x06\"5\n" +
+	"\x05Pause\x12\x16\n" +
+	"\x06ticket\x18\x01 \x01(\x04R\x06ticket\x12\x14\n" +
+	"\x05cause\x18\x02 \x01(\tR\x05cause\"L\n" +
+	"\fSubscription\x12\x16\n" +
+	"\x06ticket\x18\x01 \x01(\x04R\x06ticket\x12\x10\n" +
+	"\x03end\x18\x02 \x01(\bR\x03end\x12\x12\n" +
+	"\x04pool\x18\x03 \x01(\tR\x04pool\"i\n" +
+	"\x06Roster\x12\x16\n" +
+	"\x06ticket\x18\x01 \x01(\x04R\x06ticket\x12\x14\n" +
+	"\x05owner\x18\x02 \x01(\tR\x05owner\x121\n" +
+	"\amembers\x18\x03 \x03(\v2\x17.muster.v1.TicketMemberR\amembers\"\xb7\x01\n" +
+	"\n" +
+	"MatchRules\x12!\n" +
+	"\fplayer_owned\x18\x01 \x01(\bR\vplayerOwned\x12\x1f\n" +
+	"\vfixed_teams\x18\x02 \x01(\bR\n" +
+	"fixedTeams\x12\x19\n" +
+	"\bready_ms\x18\x03 \x01(\x03R\areadyMs\x12\x1e\n" +
+	"\n" +
+	"attributes\x18\x04 \x01(\tR\n" +
+	"attributes\x12\x12\n" +
+	"\x04size\x18\x05 \x01(\rR\x04size\x12\x16\n" +
+	"\x06played\x18\x06 \x01(\bR\x06played\"\xe3\x01\n" +
 	"\x10GroupReservation\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05among\x18\x02 \x01(\rR\x05among\x12\x18\n" +
@@ -1266,17 +1666,19 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\acreator\x18\x05 \x01(\bR\acreator\x12\x14\n" +
 	"\x05party\x18\x06 \x01(\tR\x05party\x12+\n" +
 	"\breserved\x18\a \x01(\v2\x0f.muster.v1.SeatR\breserved\x12\x14\n" +
-	"\x05plays\x18\b \x01(\bR\x05plays\"\x98\x01\n" +
+	"\x05plays\x18\b \x01(\bR\x05plays\"\xc8\x01\n" +
 	"\x05Match\x12+\n" +
 	"\x05shown\x18\x01 \x01(\v2\x15.muster.v1.LobbyMatchR\x05shown\x12.\n" +
 	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\x122\n" +
-	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\"P\n" +
+	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\x12.\n" +
+	"\x05rules\x18Z \x01(\v2\x18.muster.lobby.MatchRulesR\x05rules\"\x82\x01\n" +
 	"\x06Player\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x1e\n" +
 	"\n" +
 	"attributes\x18U \x01(\tR\n" +
-	"attributes\"\xb0\x01\n" +
+	"attributes\x120\n" +
+	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\"\xb0\x01\n" +
 	"\bBackfill\x12\x12\n" +
 	"\x04size\x18\x01 \x01(\rR\x04size\x12\x10\n" +
 	"\x03max\x18\x02 \x01(\rR\x03max\x12\x1e\n" +
@@ -1313,7 +1715,7 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\n" +
 	"\x06BROKEN\x10\x02\x12\n" +
 	"\n" +
-	"\x06FAILED\x10\x03\"\x8f\x04\n" +
+	"\x06FAILED\x10\x03\"\xb1\x05\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06erased\x18\x03 \x01(\bH\x00R\x06erased\x12\x14\n" +
 	"\x04code\x182 \x01(\bH\x00R\x04code\x12\x1a\n" +
@@ -1328,7 +1730,10 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\avacancy\x18} \x01(\v2\x15.muster.lobby.VacancyH\x00R\avacancy\x12(\n" +
 	"\x04fill\x18~ \x01(\v2\x12.muster.lobby.FillH\x00R\x04fill\x12.\n" +
 	"\x06blocks\x18\x7f \x01(\v2\x14.muster.lobby.BlocksH\x00R\x06blocks\x12(\n" +
-	"\x0eblocks_changed\x18\x80\x01 \x01(\bH\x00R\rblocksChangedB\x06\n" +
+	"\x0eblocks_changed\x18\x80\x01 \x01(\bH\x00R\rblocksChanged\x12,\n" +
+	"\x05pause\x18\x82\x01 \x01(\v2\x13.muster.lobby.PauseH\x00R\x05pause\x12A\n" +
+	"\fsubscription\x18\x83\x01 \x01(\v2\x1a.muster.lobby.SubscriptionH\x00R\fsubscription\x12/\n" +
+	"\x06roster\x18\x84\x01 \x01(\v2\x14.muster.lobby.RosterH\x00R\x06rosterB\x06\n" +
 	"\x04what\" \n" +
 	"\n" +
 	"CodeHolder\x12\x12\n" +
@@ -1347,53 +1752,65 @@ func file_actors_lobby_seating_messages_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_lobby_seating_messages_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_actors_lobby_seating_messages_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_actors_lobby_seating_messages_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_actors_lobby_seating_messages_proto_goTypes = []any{
-	(Holding_Stage)(0),       // 0: muster.lobby.Holding.Stage
-	(Verdict_What)(0),        // 1: muster.lobby.Verdict.What
-	(MatchNews_What)(0),      // 2: muster.lobby.MatchNews.What
-	(*Holding)(nil),          // 3: muster.lobby.Holding
-	(*Verdict)(nil),          // 4: muster.lobby.Verdict
-	(*GroupReservation)(nil), // 5: muster.lobby.GroupReservation
-	(*Match)(nil),            // 6: muster.lobby.Match
-	(*Player)(nil),           // 7: muster.lobby.Player
-	(*Backfill)(nil),         // 8: muster.lobby.Backfill
-	(*Vacancy)(nil),          // 9: muster.lobby.Vacancy
-	(*Fill)(nil),             // 10: muster.lobby.Fill
-	(*Blocks)(nil),           // 11: muster.lobby.Blocks
-	(*MatchNews)(nil),        // 12: muster.lobby.MatchNews
-	(*Message)(nil),          // 13: muster.lobby.Message
-	(*CodeHolder)(nil),       // 14: muster.lobby.CodeHolder
-	(*wire.Ticket)(nil),      // 15: muster.v1.Ticket
-	(*wire.Seat)(nil),        // 16: muster.v1.Seat
-	(*wire.LobbyMatch)(nil),  // 17: muster.v1.LobbyMatch
-	(*wire.FreeSeats)(nil),   // 18: muster.v1.FreeSeats
+	(Holding_Stage)(0),        // 0: muster.lobby.Holding.Stage
+	(Verdict_What)(0),         // 1: muster.lobby.Verdict.What
+	(MatchNews_What)(0),       // 2: muster.lobby.MatchNews.What
+	(*Holding)(nil),           // 3: muster.lobby.Holding
+	(*Verdict)(nil),           // 4: muster.lobby.Verdict
+	(*Pause)(nil),             // 5: muster.lobby.Pause
+	(*Subscription)(nil),      // 6: muster.lobby.Subscription
+	(*Roster)(nil),            // 7: muster.lobby.Roster
+	(*MatchRules)(nil),        // 8: muster.lobby.MatchRules
+	(*GroupReservation)(nil),  // 9: muster.lobby.GroupReservation
+	(*Match)(nil),             // 10: muster.lobby.Match
+	(*Player)(nil),            // 11: muster.lobby.Player
+	(*Backfill)(nil),          // 12: muster.lobby.Backfill
+	(*Vacancy)(nil),           // 13: muster.lobby.Vacancy
+	(*Fill)(nil),              // 14: muster.lobby.Fill
+	(*Blocks)(nil),            // 15: muster.lobby.Blocks
+	(*MatchNews)(nil),         // 16: muster.lobby.MatchNews
+	(*Message)(nil),           // 17: muster.lobby.Message
+	(*CodeHolder)(nil),        // 18: muster.lobby.CodeHolder
+	(*wire.Ticket)(nil),       // 19: muster.v1.Ticket
+	(*wire.TicketMember)(nil), // 20: muster.v1.TicketMember
+	(*wire.Seat)(nil),         // 21: muster.v1.Seat
+	(*wire.LobbyMatch)(nil),   // 22: muster.v1.LobbyMatch
+	(*wire.MatchPlayer)(nil),  // 23: muster.v1.MatchPlayer
+	(*wire.FreeSeats)(nil),    // 24: muster.v1.FreeSeats
 }
 var file_actors_lobby_seating_messages_proto_depIdxs = []int32{
 	0,  // 0: muster.lobby.Holding.stage:type_name -> muster.lobby.Holding.Stage
-	15, // 1: muster.lobby.Holding.ticket:type_name -> muster.v1.Ticket
+	19, // 1: muster.lobby.Holding.ticket:type_name -> muster.v1.Ticket
 	1,  // 2: muster.lobby.Verdict.what:type_name -> muster.lobby.Verdict.What
-	16, // 3: muster.lobby.GroupReservation.reserved:type_name -> muster.v1.Seat
-	17, // 4: muster.lobby.Match.shown:type_name -> muster.v1.LobbyMatch
-	7,  // 5: muster.lobby.Match.players:type_name -> muster.lobby.Player
-	8,  // 6: muster.lobby.Match.backfill:type_name -> muster.lobby.Backfill
-	10, // 7: muster.lobby.Backfill.pending:type_name -> muster.lobby.Fill
-	18, // 8: muster.lobby.Vacancy.types:type_name -> muster.v1.FreeSeats
-	7,  // 9: muster.lobby.Vacancy.players:type_name -> muster.lobby.Player
-	7,  // 10: muster.lobby.Fill.players:type_name -> muster.lobby.Player
-	2,  // 11: muster.lobby.MatchNews.what:type_name -> muster.lobby.MatchNews.What
-	3,  // 12: muster.lobby.Message.hold:type_name -> muster.lobby.Holding
-	4,  // 13: muster.lobby.Message.verdict:type_name -> muster.lobby.Verdict
-	6,  // 14: muster.lobby.Message.match:type_name -> muster.lobby.Match
-	12, // 15: muster.lobby.Message.match_news:type_name -> muster.lobby.MatchNews
-	9,  // 16: muster.lobby.Message.vacancy:type_name -> muster.lobby.Vacancy
-	10, // 17: muster.lobby.Message.fill:type_name -> muster.lobby.Fill
-	11, // 18: muster.lobby.Message.blocks:type_name -> muster.lobby.Blocks
-	19, // [19:19] is the sub-list for method output_type
-	19, // [19:19] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	20, // 3: muster.lobby.Roster.members:type_name -> muster.v1.TicketMember
+	21, // 4: muster.lobby.GroupReservation.reserved:type_name -> muster.v1.Seat
+	22, // 5: muster.lobby.Match.shown:type_name -> muster.v1.LobbyMatch
+	11, // 6: muster.lobby.Match.players:type_name -> muster.lobby.Player
+	12, // 7: muster.lobby.Match.backfill:type_name -> muster.lobby.Backfill
+	8,  // 8: muster.lobby.Match.rules:type_name -> muster.lobby.MatchRules
+	23, // 9: muster.lobby.Player.details:type_name -> muster.v1.MatchPlayer
+	14, // 10: muster.lobby.Backfill.pending:type_name -> muster.lobby.Fill
+	24, // 11: muster.lobby.Vacancy.types:type_name -> muster.v1.FreeSeats
+	11, // 12: muster.lobby.Vacancy.players:type_name -> muster.lobby.Player
+	11, // 13: muster.lobby.Fill.players:type_name -> muster.lobby.Player
+	2,  // 14: muster.lobby.MatchNews.what:type_name -> muster.lobby.MatchNews.What
+	3,  // 15: muster.lobby.Message.hold:type_name -> muster.lobby.Holding
+	4,  // 16: muster.lobby.Message.verdict:type_name -> muster.lobby.Verdict
+	10, // 17: muster.lobby.Message.match:type_name -> muster.lobby.Match
+	16, // 18: muster.lobby.Message.match_news:type_name -> muster.lobby.MatchNews
+	13, // 19: muster.lobby.Message.vacancy:type_name -> muster.lobby.Vacancy
+	14, // 20: muster.lobby.Message.fill:type_name -> muster.lobby.Fill
+	15, // 21: muster.lobby.Message.blocks:type_name -> muster.lobby.Blocks
+	5,  // 22: muster.lobby.Message.pause:type_name -> muster.lobby.Pause
+	6,  // 23: muster.lobby.Message.subscription:type_name -> muster.lobby.Subscription
+	7,  // 24: muster.lobby.Message.roster:type_name -> muster.lobby.Roster
+	25, // [25:25] is the sub-list for method output_type
+	25, // [25:25] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_actors_lobby_seating_messages_proto_init() }
@@ -1401,7 +1818,7 @@ func file_actors_lobby_seating_messages_proto_init() {
 	if File_actors_lobby_seating_messages_proto != nil {
 		return
 	}
-	file_actors_lobby_seating_messages_proto_msgTypes[10].OneofWrappers = []any{
+	file_actors_lobby_seating_messages_proto_msgTypes[14].OneofWrappers = []any{
 		(*Message_Erased)(nil),
 		(*Message_Code)(nil),
 		(*Message_Granted)(nil),
@@ -1415,6 +1832,9 @@ func file_actors_lobby_seating_messages_proto_init() {
 		(*Message_Fill)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_BlocksChanged)(nil),
+		(*Message_Pause)(nil),
+		(*Message_Subscription)(nil),
+		(*Message_Roster)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1422,7 +1842,7 @@ func file_actors_lobby_seating_messages_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_lobby_seating_messages_proto_rawDesc), len(file_actors_lobby_seating_messages_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   12,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

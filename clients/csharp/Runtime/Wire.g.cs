@@ -1375,6 +1375,8 @@ namespace Muster {
 		public JsonValue Self = JsonValue.Null;
 		/// <summary>For a lobby, the user's position on the waitlist. 1 means that the user is next.</summary>
 		public uint Place;
+		/// <summary>For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your backend, the launch hook and the game server.</summary>
+		public MatchDetails Match;
 		/// <summary>True if the room is closed and only your backend can reopen it.</summary>
 		public bool ClosedFinal;
 
@@ -1394,6 +1396,7 @@ namespace Muster {
 			Lobby = Muster.LobbyStatus.FromJson(json["lobby"]),
 			Self = json["self"],
 			Place = Codec.Uint32(json["place"]),
+			Match = Muster.MatchDetails.FromJson(json["match"]),
 			ClosedFinal = Codec.Bool(json["closed_final"]),
 		};
 		public override JsonValue ToJson() {
@@ -1413,6 +1416,7 @@ namespace Muster {
 			Codec.Put(json, "lobby", Lobby);
 			Codec.Put(json, "self", Self);
 			Codec.Put(json, "place", Place);
+			Codec.Put(json, "match", Match);
 			Codec.Put(json, "closed_final", ClosedFinal);
 			return json;
 		}
@@ -1919,6 +1923,8 @@ namespace Muster {
 		public bool Owner;
 		/// <summary>The user's position in the owner's list of successors, starting at 1.</summary>
 		public uint Successor;
+		/// <summary>In a match whose pool has `ready_ms`, when the player loses the seat unless they are ready, in Unix milliseconds.</summary>
+		public ulong ReadyBy;
 
 		public static Seat FromJson(JsonValue json) => !Codec.Has(json) ? null : new Seat {
 			User = Codec.String(json["user"]),
@@ -1930,6 +1936,7 @@ namespace Muster {
 			Ready = Codec.Bool(json["ready"]),
 			Owner = Codec.Bool(json["owner"]),
 			Successor = Codec.Uint32(json["successor"]),
+			ReadyBy = Codec.Uint64(json["ready_by"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1942,6 +1949,7 @@ namespace Muster {
 			Codec.Put(json, "ready", Ready);
 			Codec.Put(json, "owner", Owner);
 			Codec.Put(json, "successor", Successor);
+			Codec.Put(json, "ready_by", ReadyBy);
 			return json;
 		}
 	}
@@ -1965,6 +1973,64 @@ namespace Muster {
 			Codec.Put(json, "pool", Pool);
 			Codec.Put(json, "region", Region);
 			Codec.Put(json, "complete", Complete);
+			return json;
+		}
+	}
+
+	/// <summary>MatchDetails describes a match for your backend and your game server.</summary>
+	public sealed class MatchDetails : Message {
+		/// <summary>The matchmaking pool that the match comes from.</summary>
+		public string Pool = "";
+		/// <summary>The region chosen for the match.</summary>
+		public string Region = "";
+		/// <summary>The values of the attributes in the pool's `equal` rules, such as the game mode.</summary>
+		public JsonValue Attributes = JsonValue.Null;
+		/// <summary>The players who came from the pool and still have a seat, ordered by seat number.</summary>
+		public List<MatchPlayer> Players = new List<MatchPlayer>();
+
+		public static MatchDetails FromJson(JsonValue json) => !Codec.Has(json) ? null : new MatchDetails {
+			Pool = Codec.String(json["pool"]),
+			Region = Codec.String(json["region"]),
+			Attributes = json["attributes"],
+			Players = Codec.List(json["players"], v => Muster.MatchPlayer.FromJson(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "pool", Pool);
+			Codec.Put(json, "region", Region);
+			Codec.Put(json, "attributes", Attributes);
+			Codec.Put(json, "players", Players);
+			return json;
+		}
+	}
+
+	/// <summary>MatchPlayer is a player who came to a lobby from a matchmaking pool.</summary>
+	public sealed class MatchPlayer : Message {
+		/// <summary>The user ID.</summary>
+		public string User = "";
+		/// <summary>The player's current seat type (team).</summary>
+		public string Type = "";
+		/// <summary>The ID of the ticket that the player was matched with.</summary>
+		public ulong Ticket;
+		/// <summary>The room ID of the party that the player queued with.</summary>
+		public string Party = "";
+		/// <summary>The player's matchmaking attributes. For a member of a party, these are their own values, not the party's average.</summary>
+		public JsonValue Attributes = JsonValue.Null;
+
+		public static MatchPlayer FromJson(JsonValue json) => !Codec.Has(json) ? null : new MatchPlayer {
+			User = Codec.String(json["user"]),
+			Type = Codec.String(json["type"]),
+			Ticket = Codec.Uint64(json["ticket"]),
+			Party = Codec.String(json["party"]),
+			Attributes = json["attributes"],
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "type", Type);
+			Codec.Put(json, "ticket", Ticket);
+			Codec.Put(json, "party", Party);
+			Codec.Put(json, "attributes", Attributes);
 			return json;
 		}
 	}
@@ -2021,7 +2087,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>QueueJoin enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns that ticket.</summary>
+	/// <summary>QueueJoin enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it.</summary>
 	public sealed class QueueJoin : Request<Ticket> {
 		/// <summary>The name of a matchmaking pool that is configured on the server.</summary>
 		public string Pool = "";
@@ -2093,7 +2159,7 @@ namespace Muster {
 		public string Pool = "";
 		/// <summary>The state of the ticket: `waiting`, `matched` or `ended`. A matched ticket returns to `waiting` if another player does not join the match.</summary>
 		public string State = "";
-		/// <summary>The users on the ticket.</summary>
+		/// <summary>The users on the ticket. A party's owner comes first.</summary>
 		public List<string> Users = new List<string>();
 		/// <summary>The room ID of the party, if the ticket is for a party.</summary>
 		public string Party = "";
@@ -2107,7 +2173,7 @@ namespace Muster {
 		public string Region = "";
 		/// <summary>The seat type (team) assigned to the ticket's users in the match.</summary>
 		public string Type = "";
-		/// <summary>Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced` or `failed`.</summary>
+		/// <summary>Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced`, `offline`, `seated`, `party` or `failed`.</summary>
 		public string Reason = "";
 		/// <summary>The ticket's matchmaking attributes. Returned only by `queue.claim`.</summary>
 		public JsonValue Attributes = JsonValue.Null;
@@ -2119,6 +2185,8 @@ namespace Muster {
 		public string Unmatchable = "";
 		/// <summary>The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned only by `queue.claim`.</summary>
 		public List<ulong> Avoid = new List<ulong>();
+		/// <summary>Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the pool's exclusive group. The ticket keeps its place. Absent otherwise.</summary>
+		public string Paused = "";
 
 		public static Ticket FromJson(JsonValue json) => !Codec.Has(json) ? null : new Ticket {
 			Id = Codec.Uint64(json["id"]),
@@ -2137,6 +2205,7 @@ namespace Muster {
 			Members = Codec.List(json["members"], v => Muster.TicketMember.FromJson(v)),
 			Unmatchable = Codec.String(json["unmatchable"]),
 			Avoid = Codec.List(json["avoid"], v => Codec.Uint64(v)),
+			Paused = Codec.String(json["paused"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2156,6 +2225,7 @@ namespace Muster {
 			Codec.Put(json, "members", Members);
 			Codec.Put(json, "unmatchable", Unmatchable);
 			Codec.Put(json, "avoid", Avoid);
+			Codec.Put(json, "paused", Paused);
 			return json;
 		}
 	}

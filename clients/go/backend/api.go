@@ -966,6 +966,9 @@ type AddMembersReply struct {
 	Head int64 `json:"head,omitzero"`
 	// For a lobby, its state as of `head`. Returned to members and to your backend.
 	Lobby *Lobby `json:"lobby,omitzero"`
+	// For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your
+	// backend, the launch hook and the game server.
+	Match *MatchDetails `json:"match,omitzero"`
 	// The number of members.
 	Members int64 `json:"members,omitzero"`
 	// When the user may write again, in Unix milliseconds, if they are muted.
@@ -1984,6 +1987,33 @@ type LobbyStartRequest struct {
 	Term int64 `json:"term,omitzero"`
 }
 
+// MatchDetails describes a match for your backend and your game server.
+type MatchDetails struct {
+	// The values of the attributes in the pool's `equal` rules, such as the game mode.
+	Attributes json.RawMessage `json:"attributes,omitzero"`
+	// The players who came from the pool and still have a seat, ordered by seat number.
+	Players []MatchPlayer `json:"players,omitzero"`
+	// The matchmaking pool that the match comes from.
+	Pool string `json:"pool"`
+	// The region chosen for the match.
+	Region string `json:"region,omitzero"`
+}
+
+// MatchPlayer is a player who came to a lobby from a matchmaking pool.
+type MatchPlayer struct {
+	// The player's matchmaking attributes. For a member of a party, these are their own values, not the party's
+	// average.
+	Attributes json.RawMessage `json:"attributes,omitzero"`
+	// The room ID of the party that the player queued with.
+	Party string `json:"party,omitzero"`
+	// The ID of the ticket that the player was matched with.
+	Ticket int64 `json:"ticket"`
+	// The player's current seat type (team).
+	Type string `json:"type,omitzero"`
+	// The user ID.
+	User string `json:"user"`
+}
+
 // MemberChange describes a user's membership of a room after a change.
 type MemberChange struct {
 	// Set if the user has left because they were erased: `user` if their messages remain without an author, and
@@ -2419,6 +2449,9 @@ type RemoveMembersReply struct {
 	Head int64 `json:"head,omitzero"`
 	// For a lobby, its state as of `head`. Returned to members and to your backend.
 	Lobby *Lobby `json:"lobby,omitzero"`
+	// For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your
+	// backend, the launch hook and the game server.
+	Match *MatchDetails `json:"match,omitzero"`
 	// The number of members.
 	Members int64 `json:"members,omitzero"`
 	// When the user may write again, in Unix milliseconds, if they are muted.
@@ -2710,6 +2743,9 @@ type RoomState struct {
 	Head int64 `json:"head,omitzero"`
 	// For a lobby, its state as of `head`. Returned to members and to your backend.
 	Lobby *Lobby `json:"lobby,omitzero"`
+	// For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your
+	// backend, the launch hook and the game server.
+	Match *MatchDetails `json:"match,omitzero"`
 	// The number of members.
 	Members int64 `json:"members,omitzero"`
 	// When the user may write again, in Unix milliseconds, if they are muted.
@@ -2793,6 +2829,9 @@ type Seat struct {
 	Public json.RawMessage `json:"public,omitzero"`
 	// True if the user is ready to play.
 	Ready bool `json:"ready,omitzero"`
+	// In a match whose pool has `ready_ms`, when the player loses the seat unless they are ready, in Unix
+	// milliseconds.
+	ReadyBy int64 `json:"ready_by,omitzero"`
 	// The state of the seat: `taken`, `disconnected` (the member has no session in the lobby), `reserved` (the
 	// user has not joined yet) or `pending` (the limit of the exclusive group is still being checked).
 	State string `json:"state"`
@@ -3096,9 +3135,13 @@ type Ticket struct {
 	Members []TicketMember `json:"members,omitzero"`
 	// The room ID of the party, if the ticket is for a party.
 	Party string `json:"party,omitzero"`
+	// Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in
+	// the pool's exclusive group. The ticket keeps its place. Absent otherwise.
+	Paused string `json:"paused,omitzero"`
 	// The pool that the ticket belongs to.
 	Pool string `json:"pool"`
-	// Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced` or `failed`.
+	// Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced`, `offline`, `seated`, `party` or
+	// `failed`.
 	Reason string `json:"reason,omitzero"`
 	// The region chosen for the match.
 	Region string `json:"region,omitzero"`
@@ -3119,7 +3162,7 @@ type Ticket struct {
 	Unmatchable string `json:"unmatchable,omitzero"`
 	// When the ticket expires if it has no match, in Unix milliseconds.
 	Until int64 `json:"until"`
-	// The users on the ticket.
+	// The users on the ticket. A party's owner comes first.
 	Users []string `json:"users"`
 }
 

@@ -725,7 +725,7 @@ interface Commands {
     lobbyMine(params?: wire.LobbyMine, options?: {
         signal?: AbortSignal;
     }): Promise<wire.LobbyMineReply>;
-    /** Enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns that ticket. */
+    /** Enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it. */
     queueJoin(params: wire.QueueJoin, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Ticket>;
@@ -1542,6 +1542,8 @@ export interface RoomState {
     self?: unknown;
     /** For a lobby, the user's position on the waitlist. 1 means that the user is next. */
     place?: number;
+    /** For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your backend, the launch hook and the game server. */
+    match?: MatchDetails;
     /** True if the room is closed and only your backend can reopen it. */
     closed_final?: boolean;
 }
@@ -1772,6 +1774,8 @@ export interface Seat {
     owner?: boolean;
     /** The user's position in the owner's list of successors, starting at 1. */
     successor?: number;
+    /** In a match whose pool has `ready_ms`, when the player loses the seat unless they are ready, in Unix milliseconds. */
+    ready_by?: number;
 }
 /** LobbyMatch describes the match that a lobby was created for. */
 export interface LobbyMatch {
@@ -1781,6 +1785,30 @@ export interface LobbyMatch {
     region?: string;
     /** True once all matched players have joined. If one of them does not join, the lobby ends. */
     complete?: boolean;
+}
+/** MatchDetails describes a match for your backend and your game server. */
+export interface MatchDetails {
+    /** The matchmaking pool that the match comes from. */
+    pool: string;
+    /** The region chosen for the match. */
+    region?: string;
+    /** The values of the attributes in the pool's `equal` rules, such as the game mode. */
+    attributes?: unknown;
+    /** The players who came from the pool and still have a seat, ordered by seat number. */
+    players?: MatchPlayer[];
+}
+/** MatchPlayer is a player who came to a lobby from a matchmaking pool. */
+export interface MatchPlayer {
+    /** The user ID. */
+    user: string;
+    /** The player's current seat type (team). */
+    type?: string;
+    /** The ID of the ticket that the player was matched with. */
+    ticket: number;
+    /** The room ID of the party that the player queued with. */
+    party?: string;
+    /** The player's matchmaking attributes. For a member of a party, these are their own values, not the party's average. */
+    attributes?: unknown;
 }
 /** LobbyMine returns the user's lobby seats and matchmaking tickets. */
 export type LobbyMine = Record<string, never>;
@@ -1798,7 +1826,7 @@ export interface OwnSeat {
     /** The lobby's exclusive group. */
     group: string;
 }
-/** QueueJoin enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns that ticket. */
+/** QueueJoin enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it. */
 export interface QueueJoin {
     /** The name of a matchmaking pool that is configured on the server. */
     pool: string;
@@ -1830,7 +1858,7 @@ export interface Ticket {
     pool: string;
     /** The state of the ticket: `waiting`, `matched` or `ended`. A matched ticket returns to `waiting` if another player does not join the match. */
     state: string;
-    /** The users on the ticket. */
+    /** The users on the ticket. A party's owner comes first. */
     users: string[];
     /** The room ID of the party, if the ticket is for a party. */
     party?: string;
@@ -1844,7 +1872,7 @@ export interface Ticket {
     region?: string;
     /** The seat type (team) assigned to the ticket's users in the match. */
     type?: string;
-    /** Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced` or `failed`. */
+    /** Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced`, `offline`, `seated`, `party` or `failed`. */
     reason?: string;
     /** The ticket's matchmaking attributes. Returned only by `queue.claim`. */
     attributes?: unknown;
@@ -1856,6 +1884,8 @@ export interface Ticket {
     unmatchable?: string;
     /** The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned only by `queue.claim`. */
     avoid?: number[];
+    /** Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the pool's exclusive group. The ticket keeps its place. Absent otherwise. */
+    paused?: string;
 }
 /** TicketMember is one user on a ticket. */
 export interface TicketMember {

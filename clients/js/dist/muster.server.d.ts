@@ -390,6 +390,11 @@ export interface AddMembersReply {
     head?: number;
     /** For a lobby, its state as of `head`. Returned to members and to your backend. */
     lobby?: Lobby;
+    /**
+     * For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your
+     * backend, the launch hook and the game server.
+     */
+    match?: MatchDetails;
     /** The number of members. */
     members?: number;
     /** When the user may write again, in Unix milliseconds, if they are muted. */
@@ -1510,6 +1515,33 @@ export interface LobbyStartRequest {
     /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
     term?: number;
 }
+/** MatchDetails describes a match for your backend and your game server. */
+export interface MatchDetails {
+    /** The values of the attributes in the pool's `equal` rules, such as the game mode. */
+    attributes?: unknown;
+    /** The players who came from the pool and still have a seat, ordered by seat number. */
+    players?: MatchPlayer[];
+    /** The matchmaking pool that the match comes from. */
+    pool: string;
+    /** The region chosen for the match. */
+    region?: string;
+}
+/** MatchPlayer is a player who came to a lobby from a matchmaking pool. */
+export interface MatchPlayer {
+    /**
+     * The player's matchmaking attributes. For a member of a party, these are their own values, not the party's
+     * average.
+     */
+    attributes?: unknown;
+    /** The room ID of the party that the player queued with. */
+    party?: string;
+    /** The ID of the ticket that the player was matched with. */
+    ticket: number;
+    /** The player's current seat type (team). */
+    type?: string;
+    /** The user ID. */
+    user: string;
+}
 /** MemberChange describes a user's membership of a room after a change. */
 export interface MemberChange {
     /**
@@ -1937,6 +1969,11 @@ export interface RemoveMembersReply {
     head?: number;
     /** For a lobby, its state as of `head`. Returned to members and to your backend. */
     lobby?: Lobby;
+    /**
+     * For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your
+     * backend, the launch hook and the game server.
+     */
+    match?: MatchDetails;
     /** The number of members. */
     members?: number;
     /** When the user may write again, in Unix milliseconds, if they are muted. */
@@ -2263,6 +2300,11 @@ export interface RoomState {
     head?: number;
     /** For a lobby, its state as of `head`. Returned to members and to your backend. */
     lobby?: Lobby;
+    /**
+     * For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your
+     * backend, the launch hook and the game server.
+     */
+    match?: MatchDetails;
     /** The number of members. */
     members?: number;
     /** When the user may write again, in Unix milliseconds, if they are muted. */
@@ -2340,6 +2382,11 @@ export interface Seat {
     public?: unknown;
     /** True if the user is ready to play. */
     ready?: boolean;
+    /**
+     * In a match whose pool has `ready_ms`, when the player loses the seat unless they are ready, in Unix
+     * milliseconds.
+     */
+    ready_by?: number;
     /**
      * The state of the seat: `taken`, `disconnected` (the member has no session in the lobby), `reserved` (the
      * user has not joined yet) or `pending` (the limit of the exclusive group is still being checked).
@@ -2684,9 +2731,17 @@ export interface Ticket {
     members?: TicketMember[];
     /** The room ID of the party, if the ticket is for a party. */
     party?: string;
+    /**
+     * Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in
+     * the pool's exclusive group. The ticket keeps its place. Absent otherwise.
+     */
+    paused?: string;
     /** The pool that the ticket belongs to. */
     pool: string;
-    /** Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced` or `failed`. */
+    /**
+     * Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced`, `offline`, `seated`, `party` or
+     * `failed`.
+     */
     reason?: string;
     /** The region chosen for the match. */
     region?: string;
@@ -2711,7 +2766,7 @@ export interface Ticket {
     unmatchable?: string;
     /** When the ticket expires if it has no match, in Unix milliseconds. */
     until: number;
-    /** The users on the ticket. */
+    /** The users on the ticket. A party's owner comes first. */
     users: string[];
 }
 /** TicketMember is one user on a ticket. */

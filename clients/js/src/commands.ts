@@ -97,7 +97,7 @@ export interface Commands {
   lobbyList(params: wire.LobbyList, options?: { signal?: AbortSignal }): Promise<wire.LobbyPage>;
   /** Returns the user's lobby seats and matchmaking tickets. */
   lobbyMine(params?: wire.LobbyMine, options?: { signal?: AbortSignal }): Promise<wire.LobbyMineReply>;
-  /** Enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns that ticket. */
+  /** Enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it. */
   queueJoin(params: wire.QueueJoin, options?: { signal?: AbortSignal }): Promise<wire.Ticket>;
   /** Cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
   queueLeave(params: wire.QueueLeave, options?: { signal?: AbortSignal }): Promise<wire.Empty>;

@@ -2261,6 +2261,48 @@ components:
           type: integer
           x-zero-counts: true
       type: object
+    muster.v1.MatchDetails:
+      additionalProperties: true
+      description: MatchDetails describes a match for your backend and your game server.
+      properties:
+        attributes:
+          description: The values of the attributes in the pool's `equal` rules, such as the game mode.
+        players:
+          description: The players who came from the pool and still have a seat, ordered by seat number.
+          items:
+            $ref: "#/components/schemas/muster.v1.MatchPlayer"
+          type: array
+        pool:
+          description: The matchmaking pool that the match comes from.
+          type: string
+        region:
+          description: The region chosen for the match.
+          type: string
+      required:
+        - pool
+      type: object
+    muster.v1.MatchPlayer:
+      additionalProperties: true
+      description: MatchPlayer is a player who came to a lobby from a matchmaking pool.
+      properties:
+        attributes:
+          description: The player's matchmaking attributes. For a member of a party, these are their own values, not the party's average.
+        party:
+          description: The room ID of the party that the player queued with.
+          type: string
+        ticket:
+          description: The ID of the ticket that the player was matched with.
+          type: integer
+        type:
+          description: The player's current seat type (team).
+          type: string
+        user:
+          description: The user ID.
+          type: string
+      required:
+        - user
+        - ticket
+      type: object
     muster.v1.MemberChange:
       additionalProperties: true
       description: MemberChange describes a user's membership of a room after a change.
@@ -2679,6 +2721,9 @@ components:
         lobby:
           $ref: "#/components/schemas/muster.v1.Lobby"
           description: For a lobby, its state as of `head`. Returned to members and to your backend.
+        match:
+          $ref: "#/components/schemas/muster.v1.MatchDetails"
+          description: For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your backend, the launch hook and the game server.
         members:
           description: The number of members.
           type: integer
@@ -2747,6 +2792,9 @@ components:
         ready:
           description: True if the user is ready to play.
           type: boolean
+        ready_by:
+          description: In a match whose pool has `ready_ms`, when the player loses the seat unless they are ready, in Unix milliseconds.
+          type: integer
         state:
           description: "The state of the seat: `taken`, `disconnected` (the member has no session in the lobby), `reserved` (the user has not joined yet) or `pending` (the limit of the exclusive group is still being checked)."
           type: string
@@ -2870,11 +2918,14 @@ components:
         party:
           description: The room ID of the party, if the ticket is for a party.
           type: string
+        paused:
+          description: "Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the pool's exclusive group. The ticket keeps its place. Absent otherwise."
+          type: string
         pool:
           description: The pool that the ticket belongs to.
           type: string
         reason:
-          description: "Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced` or `failed`."
+          description: "Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced`, `offline`, `seated`, `party` or `failed`."
           type: string
         region:
           description: The region chosen for the match.
@@ -2900,7 +2951,7 @@ components:
           description: When the ticket expires if it has no match, in Unix milliseconds.
           type: integer
         users:
-          description: The users on the ticket.
+          description: The users on the ticket. A party's owner comes first.
           items:
             type: string
           type: array
@@ -5258,7 +5309,7 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: QueueJoin enters the user, or their party, into matchmaking. If the user already has a ticket in the pool, it returns that ticket.
+              description: QueueJoin enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it.
               properties:
                 attributes:
                   description: The attributes to match on, as a JSON object of strings and numbers. At most 1 KiB. A client can set only the attributes that the pool allows; the others come from its token.
@@ -6892,6 +6943,9 @@ paths:
                   lobby:
                     $ref: "#/components/schemas/muster.v1.Lobby"
                     description: For a lobby, its state as of `head`. Returned to members and to your backend.
+                  match:
+                    $ref: "#/components/schemas/muster.v1.MatchDetails"
+                    description: For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your backend, the launch hook and the game server.
                   members:
                     description: The number of members.
                     type: integer
@@ -7126,6 +7180,9 @@ paths:
                   lobby:
                     $ref: "#/components/schemas/muster.v1.Lobby"
                     description: For a lobby, its state as of `head`. Returned to members and to your backend.
+                  match:
+                    $ref: "#/components/schemas/muster.v1.MatchDetails"
+                    description: For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your backend, the launch hook and the game server.
                   members:
                     description: The number of members.
                     type: integer
