@@ -29,6 +29,7 @@ type Conversation struct {
 	state         protoimpl.MessageState     `protogen:"open.v1"`
 	Since         int64                      `protobuf:"varint,1,opt,name=since,proto3" json:"since,omitempty"` // Unix ms
 	Settings      *wire.ConversationSettings `protobuf:"bytes,2,opt,name=settings,proto3" json:"settings,omitempty"`
+	Origin        *Origin                    `protobuf:"bytes,40,opt,name=origin,proto3" json:"origin,omitempty"` // absent if the user joined by themselves
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -77,14 +78,190 @@ func (x *Conversation) GetSettings() *wire.ConversationSettings {
 	return nil
 }
 
+func (x *Conversation) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+// Origin records who put a room into a user's list, and so which quotas it counts towards.
+type Origin struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	AddedBy       uint64                 `protobuf:"fixed64,1,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"` // a hash of the other user's ID
+	Stranger      bool                   `protobuf:"varint,2,opt,name=stranger,proto3" json:"stranger,omitempty"`               // that user was not a contact
+	Backend       bool                   `protobuf:"varint,3,opt,name=backend,proto3" json:"backend,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Origin) Reset() {
+	*x = Origin{}
+	mi := &file_actors_conversations_conversations_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Origin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Origin) ProtoMessage() {}
+
+func (x *Origin) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_conversations_conversations_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Origin.ProtoReflect.Descriptor instead.
+func (*Origin) Descriptor() ([]byte, []int) {
+	return file_actors_conversations_conversations_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Origin) GetAddedBy() uint64 {
+	if x != nil {
+		return x.AddedBy
+	}
+	return 0
+}
+
+func (x *Origin) GetStranger() bool {
+	if x != nil {
+		return x.Stranger
+	}
+	return false
+}
+
+func (x *Origin) GetBackend() bool {
+	if x != nil {
+		return x.Backend
+	}
+	return false
+}
+
+// Usage is the list's head. It counts the Created rows, and is absent while there are none.
+type Usage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Rooms         uint32                 `protobuf:"varint,1,opt,name=rooms,proto3" json:"rooms,omitempty"`
+	Lobbies       uint32                 `protobuf:"varint,2,opt,name=lobbies,proto3" json:"lobbies,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Usage) Reset() {
+	*x = Usage{}
+	mi := &file_actors_conversations_conversations_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Usage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Usage) ProtoMessage() {}
+
+func (x *Usage) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_conversations_conversations_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Usage.ProtoReflect.Descriptor instead.
+func (*Usage) Descriptor() ([]byte, []int) {
+	return file_actors_conversations_conversations_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Usage) GetRooms() uint32 {
+	if x != nil {
+		return x.Rooms
+	}
+	return 0
+}
+
+func (x *Usage) GetLobbies() uint32 {
+	if x != nil {
+		return x.Lobbies
+	}
+	return 0
+}
+
+// Created is a room that the user created and that has not ended.
+type Created struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Lobby         bool                   `protobuf:"varint,1,opt,name=lobby,proto3" json:"lobby,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Created) Reset() {
+	*x = Created{}
+	mi := &file_actors_conversations_conversations_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Created) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Created) ProtoMessage() {}
+
+func (x *Created) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_conversations_conversations_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Created.ProtoReflect.Descriptor instead.
+func (*Created) Descriptor() ([]byte, []int) {
+	return file_actors_conversations_conversations_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Created) GetLobby() bool {
+	if x != nil {
+		return x.Lobby
+	}
+	return false
+}
+
 var File_actors_conversations_conversations_proto protoreflect.FileDescriptor
 
 const file_actors_conversations_conversations_proto_rawDesc = "" +
 	"\n" +
-	"(actors/conversations/conversations.proto\x12\x14muster.conversations\x1a\x19clients/wire/muster.proto\"a\n" +
+	"(actors/conversations/conversations.proto\x12\x14muster.conversations\x1a\x19clients/wire/muster.proto\"\x97\x01\n" +
 	"\fConversation\x12\x14\n" +
 	"\x05since\x18\x01 \x01(\x03R\x05since\x12;\n" +
-	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettingsB\x1dZ\x1bmuster/actors/conversationsb\x06proto3"
+	"\bsettings\x18\x02 \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\x124\n" +
+	"\x06origin\x18( \x01(\v2\x1c.muster.conversations.OriginR\x06origin\"Y\n" +
+	"\x06Origin\x12\x19\n" +
+	"\badded_by\x18\x01 \x01(\x06R\aaddedBy\x12\x1a\n" +
+	"\bstranger\x18\x02 \x01(\bR\bstranger\x12\x18\n" +
+	"\abackend\x18\x03 \x01(\bR\abackend\"7\n" +
+	"\x05Usage\x12\x14\n" +
+	"\x05rooms\x18\x01 \x01(\rR\x05rooms\x12\x18\n" +
+	"\alobbies\x18\x02 \x01(\rR\alobbies\"\x1f\n" +
+	"\aCreated\x12\x14\n" +
+	"\x05lobby\x18\x01 \x01(\bR\x05lobbyB\x1dZ\x1bmuster/actors/conversationsb\x06proto3"
 
 var (
 	file_actors_conversations_conversations_proto_rawDescOnce sync.Once
@@ -98,18 +275,22 @@ func file_actors_conversations_conversations_proto_rawDescGZIP() []byte {
 	return file_actors_conversations_conversations_proto_rawDescData
 }
 
-var file_actors_conversations_conversations_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_actors_conversations_conversations_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_actors_conversations_conversations_proto_goTypes = []any{
 	(*Conversation)(nil),              // 0: muster.conversations.Conversation
-	(*wire.ConversationSettings)(nil), // 1: muster.v1.ConversationSettings
+	(*Origin)(nil),                    // 1: muster.conversations.Origin
+	(*Usage)(nil),                     // 2: muster.conversations.Usage
+	(*Created)(nil),                   // 3: muster.conversations.Created
+	(*wire.ConversationSettings)(nil), // 4: muster.v1.ConversationSettings
 }
 var file_actors_conversations_conversations_proto_depIdxs = []int32{
-	1, // 0: muster.conversations.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	4, // 0: muster.conversations.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	1, // 1: muster.conversations.Conversation.origin:type_name -> muster.conversations.Origin
+	2, // [2:2] is the sub-list for method output_type
+	2, // [2:2] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_actors_conversations_conversations_proto_init() }
@@ -123,7 +304,7 @@ func file_actors_conversations_conversations_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_conversations_conversations_proto_rawDesc), len(file_actors_conversations_conversations_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   1,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1836,22 +1836,24 @@ type Act struct {
 	//	*Act_Regraph
 	//	*Act_Command
 	//	*Act_Ack
-	What          isAct_What   `protobuf_oneof:"what"`
-	Id            []byte       `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                 // of command: its client_id, 16 bytes
-	List          bool         `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`            // command is for the user's list of conversations
-	Room          string       `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`             // command is for this room that lasts; user is who asks, "": the application
-	Naming        []string     `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`         // with erase: who else must forget the user, …
-	Messages      bool         `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`    // … and what it has said in rooms goes, too
-	Unwilling     []string     `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"`   // with room: whom command must not make members, as their shards have said, …
-	Friends       []string     `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`       // … and who has approved user as a contact
-	Pages         uint32       `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`          // with room: the answer is one of so many pages in a frame
-	Viewers       *Viewers     `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`       // with room: who may see the receipts of user; absent: not known
-	Body          string       `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`             // what the application's check has put in the place of that of command, …
-	Preview       string       `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`       // … and of this
-	Attributes    string       `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"` // of user, as its token says them
-	Party         []*Companion `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`           // who is in the party that command names, as its shard has said
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	What             isAct_What   `protobuf_oneof:"what"`
+	Id               []byte       `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // of command: its client_id, 16 bytes
+	List             bool         `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`                                                 // command is for the user's list of conversations
+	Room             string       `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`                                                  // command is for this room that lasts; user is who asks, "": the application
+	Naming           []string     `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`                                              // with erase: who else must forget the user, …
+	Messages         bool         `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`                                         // … and what it has said in rooms goes, too
+	Unwilling        []string     `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"`                                        // with room: whom command must not make members, as their shards have said, …
+	Friends          []string     `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`                                            // … and who has approved user as a contact
+	Pages            uint32       `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`                                               // with room: the answer is one of so many pages in a frame
+	Viewers          *Viewers     `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`                                            // with room: who may see the receipts of user; absent: not known
+	Body             string       `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`                                                  // what the application's check has put in the place of that of command, …
+	Preview          string       `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`                                            // … and of this
+	RoomsExhausted   bool         `protobuf:"varint,40,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"`       // with room: user has reached the quota of created rooms
+	LobbiesExhausted bool         `protobuf:"varint,41,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"` // with room: user has reached the quota of created lobbies
+	Attributes       string       `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                      // of user, as its token says them
+	Party            []*Companion `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`                                                // who is in the party that command names, as its shard has said
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Act) Reset() {
@@ -2156,6 +2158,20 @@ func (x *Act) GetPreview() string {
 	return ""
 }
 
+func (x *Act) GetRoomsExhausted() bool {
+	if x != nil {
+		return x.RoomsExhausted
+	}
+	return false
+}
+
+func (x *Act) GetLobbiesExhausted() bool {
+	if x != nil {
+		return x.LobbiesExhausted
+	}
+	return false
+}
+
 func (x *Act) GetAttributes() string {
 	if x != nil {
 		return x.Attributes
@@ -2289,6 +2305,7 @@ type Acted struct {
 	WaitMs        uint64                 `protobuf:"varint,9,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"` // with a refusal: the same may succeed then
 	Data          string                 `protobuf:"bytes,20,opt,name=data,proto3" json:"data,omitempty"`                   // with a refusal: JSON for the client
 	Inside        []uint32               `protobuf:"fixed32,21,rep,packed,name=inside,proto3" json:"inside,omitempty"`      // with FULL, if all get the same answer but some: Mark of each of those
+	Work          uint32                 `protobuf:"varint,40,opt,name=work,proto3" json:"work,omitempty"`                  // what the command has cost the shard; see work.go
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2398,6 +2415,13 @@ func (x *Acted) GetInside() []uint32 {
 		return x.Inside
 	}
 	return nil
+}
+
+func (x *Acted) GetWork() uint32 {
+	if x != nil {
+		return x.Work
+	}
+	return 0
 }
 
 type ContactAct struct {
@@ -2863,7 +2887,8 @@ type NotifyWhen struct {
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // whom to wait for; Act.user is who asks
 	TtlMs         int64                  `protobuf:"varint,2,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	End           bool                   `protobuf:"varint,3,opt,name=end,proto3" json:"end,omitempty"`
-	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"` // in a transfer: fields that the asker hides from everyone
+	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"`  // in a transfer: fields that the asker hides from everyone
+	Client        bool                   `protobuf:"varint,40,opt,name=client,proto3" json:"client,omitempty"` // a client sent the command, so its quota applies
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2924,6 +2949,13 @@ func (x *NotifyWhen) GetHidden() uint32 {
 		return x.Hidden
 	}
 	return 0
+}
+
+func (x *NotifyWhen) GetClient() bool {
+	if x != nil {
+		return x.Client
+	}
+	return false
 }
 
 type DeviceSet struct {
@@ -9512,33 +9544,36 @@ func (x *Explain) GetWatcher() string {
 }
 
 type Answer struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
-	Code          Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
-	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
-	Rows          []*Row                 `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`                                                                                // online page, in id order
-	Counts        map[string]uint64      `protobuf:"bytes,5,rep,name=counts,proto3" json:"counts,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // users by public state, sessions, rows …
-	Json          string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"`                                                                                // explain: a document
-	Contacts      []*ContactRow          `protobuf:"bytes,7,rep,name=contacts,proto3" json:"contacts,omitempty"`
-	More          bool                   `protobuf:"varint,8,opt,name=more,proto3" json:"more,omitempty"`
-	Events        []*Event               `protobuf:"bytes,9,rep,name=events,proto3" json:"events,omitempty"`
-	First         uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`           // the oldest event kept; a cursor before it has missed some
-	Last          uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`             // events: the newest there is, 0: none ever
-	Generation    uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"` // events: the shard's now; the seqs of a cursor of another mean nothing
-	Sights        []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`  // presence.Sight, by user, then by watcher
-	After         string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`            // naming, with more: those up to here are done
-	Unwilling     []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
-	Friends       []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
-	Viewers       *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
-	Vapid         *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
-	Found         *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
-	Party         []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
-	Channels      []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
-	Self          *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
-	Counted       []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
-	Edges         []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: those that it has links with
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Call             uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
+	Code             Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
+	Message          string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	Rows             []*Row                 `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`                                                                                // online page, in id order
+	Counts           map[string]uint64      `protobuf:"bytes,5,rep,name=counts,proto3" json:"counts,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // users by public state, sessions, rows …
+	Json             string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"`                                                                                // explain: a document
+	Contacts         []*ContactRow          `protobuf:"bytes,7,rep,name=contacts,proto3" json:"contacts,omitempty"`
+	More             bool                   `protobuf:"varint,8,opt,name=more,proto3" json:"more,omitempty"`
+	Events           []*Event               `protobuf:"bytes,9,rep,name=events,proto3" json:"events,omitempty"`
+	First            uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`           // the oldest event kept; a cursor before it has missed some
+	Last             uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`             // events: the newest there is, 0: none ever
+	Generation       uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"` // events: the shard's now; the seqs of a cursor of another mean nothing
+	Sights           []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`  // presence.Sight, by user, then by watcher
+	After            string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`            // naming, with more: those up to here are done
+	Unwilling        []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
+	Friends          []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
+	Viewers          *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
+	Vapid            *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
+	Found            *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
+	Work             uint32                 `protobuf:"varint,41,opt,name=work,proto3" json:"work,omitempty"`                                           // what the query has cost the shard; see work.go
+	RoomsExhausted   bool                   `protobuf:"varint,42,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"` // consent: see Act
+	LobbiesExhausted bool                   `protobuf:"varint,43,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"`
+	Party            []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
+	Channels         []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
+	Self             *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
+	Counted          []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
+	Edges            []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: those that it has links with
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
@@ -9702,6 +9737,27 @@ func (x *Answer) GetFound() *Found {
 		return x.Found
 	}
 	return nil
+}
+
+func (x *Answer) GetWork() uint32 {
+	if x != nil {
+		return x.Work
+	}
+	return 0
+}
+
+func (x *Answer) GetRoomsExhausted() bool {
+	if x != nil {
+		return x.RoomsExhausted
+	}
+	return false
+}
+
+func (x *Answer) GetLobbiesExhausted() bool {
+	if x != nil {
+		return x.LobbiesExhausted
+	}
+	return false
 }
 
 func (x *Answer) GetParty() []*Companion {
@@ -9876,7 +9932,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xb7\t\n" +
+	"\t_inactive\"\x8d\n" +
+	"\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -9912,12 +9969,14 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05pages\x18! \x01(\rR\x05pages\x12.\n" +
 	"\aviewers\x18\" \x01(\v2\x14.muster.link.ViewersR\aviewers\x12\x12\n" +
 	"\x04body\x18# \x01(\tR\x04body\x12\x18\n" +
-	"\apreview\x18$ \x01(\tR\apreview\x12\x1e\n" +
+	"\apreview\x18$ \x01(\tR\apreview\x12'\n" +
+	"\x0frooms_exhausted\x18( \x01(\bR\x0eroomsExhausted\x12+\n" +
+	"\x11lobbies_exhausted\x18) \x01(\bR\x10lobbiesExhausted\x12\x1e\n" +
 	"\n" +
 	"attributes\x18< \x01(\tR\n" +
 	"attributes\x12,\n" +
 	"\x05party\x18= \x03(\v2\x16.muster.link.CompanionR\x05partyB\x06\n" +
-	"\x04what\"\xe0\x02\n" +
+	"\x04what\"\xf4\x02\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -9929,7 +9988,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05reply\x18\b \x01(\v2\x10.muster.v1.ReplyR\x05reply\x12\x17\n" +
 	"\await_ms\x18\t \x01(\x04R\x06waitMs\x12\x12\n" +
 	"\x04data\x18\x14 \x01(\tR\x04data\x12\x16\n" +
-	"\x06inside\x18\x15 \x03(\aR\x06inside\"8\n" +
+	"\x06inside\x18\x15 \x03(\aR\x06inside\x12\x12\n" +
+	"\x04work\x18( \x01(\rR\x04work\"8\n" +
 	"\n" +
 	"ContactAct\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
@@ -9970,13 +10030,14 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x03R\x02at\x12\x1c\n" +
-	"\tduplicate\x18\x04 \x01(\bR\tduplicate\"a\n" +
+	"\tduplicate\x18\x04 \x01(\bR\tduplicate\"y\n" +
 	"\n" +
 	"NotifyWhen\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x15\n" +
 	"\x06ttl_ms\x18\x02 \x01(\x03R\x05ttlMs\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\bR\x03end\x12\x16\n" +
-	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\x81\x01\n" +
+	"\x06hidden\x18\x04 \x01(\rR\x06hidden\x12\x16\n" +
+	"\x06client\x18( \x01(\bR\x06client\"\x81\x01\n" +
 	"\tDeviceSet\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x1a\n" +
 	"\bprovider\x18\x02 \x01(\tR\bprovider\x12\x14\n" +
@@ -10505,7 +10566,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\x88\a\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xf2\a\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -10528,7 +10589,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
 	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12(\n" +
-	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x12,\n" +
+	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x12\x12\n" +
+	"\x04work\x18) \x01(\rR\x04work\x12'\n" +
+	"\x0frooms_exhausted\x18* \x01(\bR\x0eroomsExhausted\x12+\n" +
+	"\x11lobbies_exhausted\x18+ \x01(\bR\x10lobbiesExhausted\x12,\n" +
 	"\x05party\x18< \x03(\v2\x16.muster.link.CompanionR\x05party\x120\n" +
 	"\bchannels\x18Z \x03(\v2\x14.muster.link.ChannelR\bchannels\x12)\n" +
 	"\x04self\x18n \x01(\v2\x15.muster.link.SelfViewR\x04self\x12.\n" +

@@ -120,7 +120,7 @@ func (c Commands) RoomJoin(ctx context.Context, m *wire.RoomJoin) (*wire.RoomSta
 	return r.GetRoomJoin(), err
 }
 
-// RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator.
+// RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. In a direct room, it only removes the conversation from the user's list until the next message.
 func (c Commands) RoomQuit(ctx context.Context, m *wire.RoomQuit) (*wire.Empty, error) {
 	m = overlay(new(wire.RoomQuit), m)
 	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: m}})

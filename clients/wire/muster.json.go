@@ -3838,6 +3838,7 @@ func (x *ListedLobby) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"ask":`, x.Ask)
 	b = putString(b, start, `"build":`, x.Build)
 	b = putRaw(b, start, `"public":`, x.Public)
+	b = putBool(b, start, `"unattended":`, x.Unattended)
 	return append(b, '}')
 }
 
@@ -3869,6 +3870,8 @@ func (x *ListedLobby) decodeJSON(d *jx.Decoder) error {
 			f.str(10, "build", &x.Build)
 		case "public":
 			f.raw(11, "public", &x.Public)
+		case "unattended":
+			f.boolean(12, "unattended", &x.Unattended)
 		default:
 			f.skip()
 		}
@@ -4960,6 +4963,8 @@ func (x *Scheduled) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"due":`, x.Due)
 	b = putRaw(b, start, `"body":`, x.Body)
 	b = putString(b, start, `"preview":`, x.Preview)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	b = putString(b, start, `"after":`, x.After)
 	return append(b, '}')
 }
 
@@ -4979,6 +4984,10 @@ func (x *Scheduled) decodeJSON(d *jx.Decoder) error {
 			f.raw(4, "body", &x.Body)
 		case "preview":
 			f.str(5, "preview", &x.Preview)
+		case "limit":
+			number(&f, 6, "limit", &x.Limit)
+		case "after":
+			f.str(7, "after", &x.After)
 		default:
 			f.skip()
 		}
@@ -4994,6 +5003,7 @@ func (x *ScheduledReply) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putMessages(b, start, `"messages":`, x.Messages)
+	b = putString(b, start, `"next":`, x.Next)
 	return append(b, '}')
 }
 
@@ -5003,6 +5013,8 @@ func (x *ScheduledReply) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "messages":
 			messages(&f, 0, "messages", &x.Messages)
+		case "next":
+			f.str(1, "next", &x.Next)
 		default:
 			f.skip()
 		}

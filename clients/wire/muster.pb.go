@@ -8757,7 +8757,9 @@ type ListedLobby struct {
 	// The game build that joining users must match.
 	Build string `protobuf:"bytes,11,opt,name=build,proto3" json:"build,omitempty"`
 	// The `public` part of the lobby's document.
-	Public        string `protobuf:"bytes,12,opt,name=public,proto3" json:"public,omitempty"`
+	Public string `protobuf:"bytes,12,opt,name=public,proto3" json:"public,omitempty"`
+	// True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby.
+	Unattended    bool `protobuf:"varint,40,opt,name=unattended,proto3" json:"unattended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8876,6 +8878,13 @@ func (x *ListedLobby) GetPublic() string {
 	return ""
 }
 
+func (x *ListedLobby) GetUnattended() bool {
+	if x != nil {
+		return x.Unattended
+	}
+	return false
+}
+
 // FreeSeats counts the available seats of one type.
 type FreeSeats struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -8933,7 +8942,8 @@ func (x *FreeSeats) GetFree() uint32 {
 
 // RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist
 // position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if
-// there is no moderator.
+// there is no moderator. In a direct room, it only removes the conversation from the user's list until the next
+// message.
 type RoomQuit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The room ID.
@@ -11319,7 +11329,12 @@ type Scheduled struct {
 	// The new content of the scheduled message.
 	Body string `protobuf:"bytes,5,opt,name=body,proto3" json:"body,omitempty"`
 	// The preview text that goes with the new `body`.
-	Preview       string `protobuf:"bytes,6,opt,name=preview,proto3" json:"preview,omitempty"`
+	Preview string `protobuf:"bytes,6,opt,name=preview,proto3" json:"preview,omitempty"`
+	// The maximum number of messages to return, up to 100. A page also ends at about 256 KiB. Without `limit` and
+	// `after`, the reply holds all messages.
+	Limit uint32 `protobuf:"varint,7,opt,name=limit,proto3" json:"limit,omitempty"`
+	// The pagination cursor: the `next` value of the previous page.
+	After         string `protobuf:"bytes,8,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11396,11 +11411,27 @@ func (x *Scheduled) GetPreview() string {
 	return ""
 }
 
+func (x *Scheduled) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *Scheduled) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
 // ScheduledReply lists a user's scheduled messages.
 type ScheduledReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The scheduled messages, earliest first.
-	Messages      []*ScheduledMessage `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	Messages []*ScheduledMessage `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	// The cursor to pass as `after` for the next page. Absent on the last page.
+	Next          string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11440,6 +11471,13 @@ func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
 		return x.Messages
 	}
 	return nil
+}
+
+func (x *ScheduledReply) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
 }
 
 // ScheduledMessage is a message that waits to be posted at a later time.
@@ -16081,7 +16119,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\alobbies\x18\x01 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\tR\x04next\x12\x14\n" +
-	"\x05watch\x18\x04 \x01(\tR\x05watch\"\xd2\x02\n" +
+	"\x05watch\x18\x04 \x01(\tR\x05watch\"\xf2\x02\n" +
 	"\vListedLobby\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12#\n" +
 	"\n" +
@@ -16096,7 +16134,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x03ask\x18\n" +
 	" \x01(\bR\x03ask\x12\x14\n" +
 	"\x05build\x18\v \x01(\tR\x05build\x12\x1c\n" +
-	"\x06public\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\x06public\"9\n" +
+	"\x06public\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
+	"\n" +
+	"unattended\x18( \x01(\bR\n" +
+	"unattended\"9\n" +
 	"\tFreeSeats\x12\x18\n" +
 	"\x04type\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04type\x12\x12\n" +
 	"\x04free\x18\x02 \x01(\rR\x04free\"A\n" +
@@ -16275,16 +16316,19 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x18\n" +
-	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\x9a\x01\n" +
+	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\xc6\x01\n" +
 	"\tScheduled\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
 	"\x06cancel\x18\x03 \x01(\bR\x06cancel\x12\x10\n" +
 	"\x03due\x18\x04 \x01(\x04R\x03due\x12\x18\n" +
 	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x18\n" +
-	"\apreview\x18\x06 \x01(\tR\apreview\"I\n" +
+	"\apreview\x18\x06 \x01(\tR\apreview\x12\x14\n" +
+	"\x05limit\x18\a \x01(\rR\x05limit\x12\x14\n" +
+	"\x05after\x18\b \x01(\tR\x05after\"]\n" +
 	"\x0eScheduledReply\x127\n" +
-	"\bmessages\x18\x01 \x03(\v2\x1b.muster.v1.ScheduledMessageR\bmessages\"U\n" +
+	"\bmessages\x18\x01 \x03(\v2\x1b.muster.v1.ScheduledMessageR\bmessages\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"U\n" +
 	"\x10ScheduledMessage\x12)\n" +
 	"\x04send\x18\x01 \x01(\v2\x0f.muster.v1.SendB\x04\xa8\xb5\x18\x01R\x04send\x12\x16\n" +
 	"\x06failed\x18\x02 \x01(\tR\x06failed\"n\n" +

@@ -24,46 +24,97 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Creation names the quota that a room counts towards for the user who created it.
+type Creation int32
+
+const (
+	Creation_NOT_CREATED   Creation = 0
+	Creation_CREATED_ROOM  Creation = 1
+	Creation_CREATED_LOBBY Creation = 2
+)
+
+// Enum value maps for Creation.
+var (
+	Creation_name = map[int32]string{
+		0: "NOT_CREATED",
+		1: "CREATED_ROOM",
+		2: "CREATED_LOBBY",
+	}
+	Creation_value = map[string]int32{
+		"NOT_CREATED":   0,
+		"CREATED_ROOM":  1,
+		"CREATED_LOBBY": 2,
+	}
+)
+
+func (x Creation) Enum() *Creation {
+	p := new(Creation)
+	*p = x
+	return p
+}
+
+func (x Creation) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Creation) Descriptor() protoreflect.EnumDescriptor {
+	return file_actors_chat_schema_schema_proto_enumTypes[0].Descriptor()
+}
+
+func (Creation) Type() protoreflect.EnumType {
+	return &file_actors_chat_schema_schema_proto_enumTypes[0]
+}
+
+func (x Creation) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Creation.Descriptor instead.
+func (Creation) EnumDescriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{0}
+}
+
 // Head summarizes a room. It is written with every log entry.
 type Head struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	CreatedAt     int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // 0 if the room does not exist
-	EndedAt       int64                  `protobuf:"varint,10,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`      // an ended room keeps little else than this and its timer
-	Generation    uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`                // the shard's generation when this row was written
-	Began         uint64                 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`                          // the last offset at the start of that generation
-	Ephemeral     bool                   `protobuf:"varint,26,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                 // the room is a lobby that is not a conversation
-	IdsFrom       int64                  `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`      // an ephemeral lobby has deleted the client IDs from before this time
-	Offset        uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                        // the last entry
-	At            int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                // when the last message was sent, or the room was created
-	Count         uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                          // the number of messages up to the last entry
-	LastMessage   uint64                 `protobuf:"varint,12,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
-	First         uint64                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`                           // the oldest retained entry
-	Trimmed       uint64                 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                      // the number of messages before first
-	Bytes         uint64                 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`                           // the size of the retained entries
-	Ver           uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                              // the last entry that changed the settings or the document
-	Mentions      []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`             // the latest messages that mention everyone
-	Reacted       []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
-	ReactedAt     int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
-	Streams       []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
-	Pins          []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`       // most recently pinned first
-	Private       []*PrivateLog          `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"` // in a direct room: one for each member who has acted while blocked
-	Members       uint32                 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
-	Owner         string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
-	LastJoin      uint64                 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
-	JoinRequests  uint32                 `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
-	Numbers       uint32                 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
-	HasReceipts   bool                   `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
-	ClosedFinal   bool                   `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`       // only the backend can reopen the room; ignored while it is open
-	HadFinal      bool                   `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                // the room has had a final ban, mute or closure
-	ReservedUntil int64                  `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"` // an ended room keeps its ID at least until this time
-	Timer         int64                  `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                      // the timer that the shard has stored: the earliest of all times in this row
-	MaintenanceAt int64                  `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"` // when to trim the log, or to update the next batch of conversation lists
-	ListCursor    string                 `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`           // the lists of members from this ID on do not know yet that the room closed or opened
-	NextRound     *Round                 `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`              // the planned push round
-	Round         *Round                 `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                       // the push round in progress
-	RoundAt       int64                  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                   // when the last push round began
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	CreatedAt      int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // 0 if the room does not exist
+	EndedAt        int64                  `protobuf:"varint,10,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`      // an ended room keeps little else than this and its timer
+	Generation     uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`                // the shard's generation when this row was written
+	Began          uint64                 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`                          // the last offset at the start of that generation
+	Ephemeral      bool                   `protobuf:"varint,26,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                 // the room is a lobby that is not a conversation
+	IdsFrom        int64                  `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`      // an ephemeral lobby has deleted the client IDs from before this time
+	Offset         uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                        // the last entry
+	At             int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                // when the last message was sent, or the room was created
+	Count          uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                          // the number of messages up to the last entry
+	LastMessage    uint64                 `protobuf:"varint,12,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
+	First          uint64                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`                           // the oldest retained entry
+	Trimmed        uint64                 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                      // the number of messages before first
+	Bytes          uint64                 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`                           // the size of the retained entries
+	Ver            uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                              // the last entry that changed the settings or the document
+	Mentions       []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`             // the latest messages that mention everyone
+	Reacted        []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
+	ReactedAt      int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
+	Streams        []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
+	Pins           []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`       // most recently pinned first
+	Private        []*PrivateLog          `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"` // in a direct room: one for each member who has acted while blocked
+	Members        uint32                 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
+	Owner          string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
+	LastJoin       uint64                 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
+	JoinRequests   uint32                 `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
+	Numbers        uint32                 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
+	HasReceipts    bool                   `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
+	ClientTimeouts bool                   `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"` // a client has extended how long the lobby survives without connected members
+	ClosedFinal    bool                   `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`          // only the backend can reopen the room; ignored while it is open
+	HadFinal       bool                   `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                   // the room has had a final ban, mute or closure
+	ReservedUntil  int64                  `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"`    // an ended room keeps its ID at least until this time
+	Timer          int64                  `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                         // the timer that the shard has stored: the earliest of all times in this row
+	MaintenanceAt  int64                  `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`    // when to trim the log, or to update the next batch of conversation lists
+	ListCursor     string                 `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`              // the lists of members from this ID on do not know yet that the room closed or opened
+	NextRound      *Round                 `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                 // the planned push round
+	Round          *Round                 `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                          // the push round in progress
+	RoundAt        int64                  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                      // when the last push round began
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Head) Reset() {
@@ -278,6 +329,13 @@ func (x *Head) GetHasReceipts() bool {
 	return false
 }
 
+func (x *Head) GetClientTimeouts() bool {
+	if x != nil {
+		return x.ClientTimeouts
+	}
+	return false
+}
+
 func (x *Head) GetClosedFinal() bool {
 	if x != nil {
 		return x.ClosedFinal
@@ -352,6 +410,8 @@ type Member struct {
 	BanFinal      bool                   `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`          // only the backend can change banned_until before that time
 	MuteFinal     bool                   `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"`       // only the backend can change muted_until before that time
 	Asking        bool                   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                              // the user has asked to join
+	Creator       bool                   `protobuf:"varint,40,opt,name=creator,proto3" json:"creator,omitempty"`                            // the room counts towards this user's quota of created rooms
+	Named         uint32                 `protobuf:"varint,41,opt,name=named,proto3" json:"named,omitempty"`                                // how many users the room has a row for because of this user's commands
 	Attributes    string                 `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                       // in a lobby: the attributes in the user's token, for a party's ticket
 	LastEntry     uint64                 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`        // the user's last entry, which starts the chain of Entry.previous
 	LastNamed     uint64                 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`       // the last entry about the user, which starts the chain of Entry.previous_named
@@ -458,6 +518,20 @@ func (x *Member) GetAsking() bool {
 		return x.Asking
 	}
 	return false
+}
+
+func (x *Member) GetCreator() bool {
+	if x != nil {
+		return x.Creator
+	}
+	return false
+}
+
+func (x *Member) GetNamed() uint32 {
+	if x != nil {
+		return x.Named
+	}
+	return 0
 }
 
 func (x *Member) GetAttributes() string {
@@ -600,6 +674,7 @@ type Entry struct {
 	LastReply     uint64                 `protobuf:"varint,8,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`                    // the last reply to this message
 	PreviousReply uint64                 `protobuf:"varint,9,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"`        // the previous reply to the same message
 	Cause         string                 `protobuf:"bytes,20,opt,name=cause,proto3" json:"cause,omitempty"`                                             // in a lobby, except for messages: the command or timer that wrote the entry
+	ExtraBytes    uint32                 `protobuf:"varint,40,opt,name=extra_bytes,json=extraBytes,proto3" json:"extra_bytes,omitempty"`                // what Head.bytes counts for the entry besides its text; see Entry.Size
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -709,6 +784,13 @@ func (x *Entry) GetCause() string {
 		return x.Cause
 	}
 	return ""
+}
+
+func (x *Entry) GetExtraBytes() uint32 {
+	if x != nil {
+		return x.ExtraBytes
+	}
+	return 0
 }
 
 // PrivateLog summarizes what a member of a direct room has done while blocked, and only they can see.
@@ -1062,6 +1144,7 @@ type Stream struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
 	EndsAt        int64                  `protobuf:"varint,2,opt,name=ends_at,json=endsAt,proto3" json:"ends_at,omitempty"` // the earliest time at which it can time out
+	Author        uint32                 `protobuf:"varint,40,opt,name=author,proto3" json:"author,omitempty"`              // the Member.number of the user whose client opened it; 0 for the backend
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1106,6 +1189,13 @@ func (x *Stream) GetOffset() uint64 {
 func (x *Stream) GetEndsAt() int64 {
 	if x != nil {
 		return x.EndsAt
+	}
+	return 0
+}
+
+func (x *Stream) GetAuthor() uint32 {
+	if x != nil {
+		return x.Author
 	}
 	return 0
 }
@@ -1247,6 +1337,9 @@ type Message struct {
 	Peer          string         `protobuf:"bytes,4,opt,name=peer,proto3" json:"peer,omitempty"`                                          // with member, from a direct room: the other user
 	Bodies        bool           `protobuf:"varint,5,opt,name=bodies,proto3" json:"bodies,omitempty"`                                     // with erased: also delete the user's messages
 	Ended         bool           `protobuf:"varint,6,opt,name=ended,proto3" json:"ended,omitempty"`                                       // with member: the room has ended and no longer names the user
+	AddedBy       string         `protobuf:"bytes,40,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`                    // with member: the user whose command made this user a member, if it just did
+	ByBackend     bool           `protobuf:"varint,41,opt,name=by_backend,json=byBackend,proto3" json:"by_backend,omitempty"`             // with member: the backend sent that command
+	Created       Creation       `protobuf:"varint,42,opt,name=created,proto3,enum=muster.chat.Creation" json:"created,omitempty"`        // with member: the user created the room
 	UnlessBlocked bool           `protobuf:"varint,70,opt,name=unless_blocked,json=unlessBlocked,proto3" json:"unless_blocked,omitempty"` // with member: do not add the room if the user has blocked the peer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1355,6 +1448,27 @@ func (x *Message) GetEnded() bool {
 	return false
 }
 
+func (x *Message) GetAddedBy() string {
+	if x != nil {
+		return x.AddedBy
+	}
+	return ""
+}
+
+func (x *Message) GetByBackend() bool {
+	if x != nil {
+		return x.ByBackend
+	}
+	return false
+}
+
+func (x *Message) GetCreated() Creation {
+	if x != nil {
+		return x.Created
+	}
+	return Creation_NOT_CREATED
+}
+
 func (x *Message) GetUnlessBlocked() bool {
 	if x != nil {
 		return x.UnlessBlocked
@@ -1453,7 +1567,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xb1\b\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xda\b\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -1485,7 +1599,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\tlast_join\x18\x11 \x01(\x04R\blastJoin\x12#\n" +
 	"\rjoin_requests\x18\x12 \x01(\rR\fjoinRequests\x12\x18\n" +
 	"\anumbers\x18\x15 \x01(\rR\anumbers\x12!\n" +
-	"\fhas_receipts\x18\x19 \x01(\bR\vhasReceipts\x12!\n" +
+	"\fhas_receipts\x18\x19 \x01(\bR\vhasReceipts\x12'\n" +
+	"\x0fclient_timeouts\x18( \x01(\bR\x0eclientTimeouts\x12!\n" +
 	"\fclosed_final\x18- \x01(\bR\vclosedFinal\x12\x1b\n" +
 	"\thad_final\x18. \x01(\bR\bhadFinal\x12%\n" +
 	"\x0ereserved_until\x18/ \x01(\x03R\rreservedUntil\x12\x14\n" +
@@ -1496,7 +1611,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\"\xca\x05\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\"\xfa\x05\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
@@ -1507,7 +1622,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\tban_final\x18- \x01(\bR\bbanFinal\x12\x1d\n" +
 	"\n" +
 	"mute_final\x18. \x01(\bR\tmuteFinal\x12\x16\n" +
-	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x1e\n" +
+	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x18\n" +
+	"\acreator\x18( \x01(\bR\acreator\x12\x14\n" +
+	"\x05named\x18) \x01(\rR\x05named\x12\x1e\n" +
 	"\n" +
 	"attributes\x18< \x01(\tR\n" +
 	"attributes\x12\x1d\n" +
@@ -1532,7 +1649,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x04peer\x18\f \x01(\tR\x04peer\x12\x16\n" +
 	"\x06blocks\x18\r \x01(\bR\x06blocks\x12!\n" +
 	"\fblocks_known\x18\x0e \x01(\bR\vblocksKnown\x12\x1a\n" +
-	"\bunlisted\x18F \x01(\bR\bunlisted\"\xeb\x02\n" +
+	"\bunlisted\x18F \x01(\bR\bunlisted\"\x8c\x03\n" +
 	"\x05Entry\x120\n" +
 	"\amessage\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\amessage\x12\x19\n" +
 	"\bonly_for\x18\x03 \x01(\tR\aonlyFor\x12'\n" +
@@ -1546,7 +1663,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"last_reply\x18\b \x01(\x04R\tlastReply\x12%\n" +
 	"\x0eprevious_reply\x18\t \x01(\x04R\rpreviousReply\x12\x14\n" +
-	"\x05cause\x18\x14 \x01(\tR\x05cause\"\x87\x01\n" +
+	"\x05cause\x18\x14 \x01(\tR\x05cause\x12\x1f\n" +
+	"\vextra_bytes\x18( \x01(\rR\n" +
+	"extraBytes\"\x87\x01\n" +
 	"\n" +
 	"PrivateLog\x12\x16\n" +
 	"\x06member\x18\x01 \x01(\rR\x06member\x12\x14\n" +
@@ -1574,10 +1693,11 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x04keys\x18\x01 \x03(\tR\x04keys\"8\n" +
 	"\x03Pin\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x19\n" +
-	"\bonly_for\x18\x02 \x01(\rR\aonlyFor\"9\n" +
+	"\bonly_for\x18\x02 \x01(\rR\aonlyFor\"Q\n" +
 	"\x06Stream\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x17\n" +
-	"\aends_at\x18\x02 \x01(\x03R\x06endsAt\"0\n" +
+	"\aends_at\x18\x02 \x01(\x03R\x06endsAt\x12\x16\n" +
+	"\x06author\x18( \x01(\rR\x06author\"0\n" +
 	"\n" +
 	"StreamTail\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x0e\n" +
@@ -1586,7 +1706,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05fresh\x18\x02 \x01(\x04R\x05fresh\x12\x18\n" +
 	"\adeleted\x18\x03 \x03(\x04R\adeleted\x12\x12\n" +
-	"\x04from\x18\x04 \x01(\tR\x04from\"\xb2\x02\n" +
+	"\x04from\x18\x04 \x01(\tR\x04from\"\x9d\x03\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -1595,12 +1715,20 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x06failed\x18\b \x01(\v2\x16.muster.chat.ScheduledH\x00R\x06failed\x12\x12\n" +
 	"\x04peer\x18\x04 \x01(\tR\x04peer\x12\x16\n" +
 	"\x06bodies\x18\x05 \x01(\bR\x06bodies\x12\x14\n" +
-	"\x05ended\x18\x06 \x01(\bR\x05ended\x12%\n" +
+	"\x05ended\x18\x06 \x01(\bR\x05ended\x12\x19\n" +
+	"\badded_by\x18( \x01(\tR\aaddedBy\x12\x1d\n" +
+	"\n" +
+	"by_backend\x18) \x01(\bR\tbyBackend\x12/\n" +
+	"\acreated\x18* \x01(\x0e2\x15.muster.chat.CreationR\acreated\x12%\n" +
 	"\x0eunless_blocked\x18F \x01(\bR\runlessBlockedB\x06\n" +
 	"\x04what\"\\\n" +
 	"\tScheduled\x125\n" +
 	"\amessage\x18\x01 \x01(\v2\x1b.muster.v1.ScheduledMessageR\amessage\x12\x18\n" +
-	"\abackend\x18\x02 \x01(\bR\abackendB\x1bZ\x19muster/actors/chat/schemab\x06proto3"
+	"\abackend\x18\x02 \x01(\bR\abackend*@\n" +
+	"\bCreation\x12\x0f\n" +
+	"\vNOT_CREATED\x10\x00\x12\x10\n" +
+	"\fCREATED_ROOM\x10\x01\x12\x11\n" +
+	"\rCREATED_LOBBY\x10\x02B\x1bZ\x19muster/actors/chat/schemab\x06proto3"
 
 var (
 	file_actors_chat_schema_schema_proto_rawDescOnce sync.Once
@@ -1614,44 +1742,47 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 	return file_actors_chat_schema_schema_proto_rawDescData
 }
 
+var file_actors_chat_schema_schema_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
-	(*Head)(nil),                  // 0: muster.chat.Head
-	(*Member)(nil),                // 1: muster.chat.Member
-	(*Entry)(nil),                 // 2: muster.chat.Entry
-	(*PrivateLog)(nil),            // 3: muster.chat.PrivateLog
-	(*View)(nil),                  // 4: muster.chat.View
-	(*PrivateReactions)(nil),      // 5: muster.chat.PrivateReactions
-	(*ReactionKeys)(nil),          // 6: muster.chat.ReactionKeys
-	(*Pin)(nil),                   // 7: muster.chat.Pin
-	(*Stream)(nil),                // 8: muster.chat.Stream
-	(*StreamTail)(nil),            // 9: muster.chat.StreamTail
-	(*Round)(nil),                 // 10: muster.chat.Round
-	(*Message)(nil),               // 11: muster.chat.Message
-	(*Scheduled)(nil),             // 12: muster.chat.Scheduled
-	(*wire.RoomMessage)(nil),      // 13: muster.v1.RoomMessage
-	(*wire.Reaction)(nil),         // 14: muster.v1.Reaction
-	(*wire.ScheduledMessage)(nil), // 15: muster.v1.ScheduledMessage
+	(Creation)(0),                 // 0: muster.chat.Creation
+	(*Head)(nil),                  // 1: muster.chat.Head
+	(*Member)(nil),                // 2: muster.chat.Member
+	(*Entry)(nil),                 // 3: muster.chat.Entry
+	(*PrivateLog)(nil),            // 4: muster.chat.PrivateLog
+	(*View)(nil),                  // 5: muster.chat.View
+	(*PrivateReactions)(nil),      // 6: muster.chat.PrivateReactions
+	(*ReactionKeys)(nil),          // 7: muster.chat.ReactionKeys
+	(*Pin)(nil),                   // 8: muster.chat.Pin
+	(*Stream)(nil),                // 9: muster.chat.Stream
+	(*StreamTail)(nil),            // 10: muster.chat.StreamTail
+	(*Round)(nil),                 // 11: muster.chat.Round
+	(*Message)(nil),               // 12: muster.chat.Message
+	(*Scheduled)(nil),             // 13: muster.chat.Scheduled
+	(*wire.RoomMessage)(nil),      // 14: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),         // 15: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil), // 16: muster.v1.ScheduledMessage
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	8,  // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	7,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
-	3,  // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
-	10, // 3: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	10, // 4: muster.chat.Head.round:type_name -> muster.chat.Round
-	13, // 5: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
-	4,  // 6: muster.chat.Entry.views:type_name -> muster.chat.View
-	13, // 7: muster.chat.View.content:type_name -> muster.v1.RoomMessage
-	5,  // 8: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
-	14, // 9: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
-	12, // 10: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	12, // 11: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
-	15, // 12: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	13, // [13:13] is the sub-list for method output_type
-	13, // [13:13] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	9,  // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	8,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	4,  // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
+	11, // 3: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	11, // 4: muster.chat.Head.round:type_name -> muster.chat.Round
+	14, // 5: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	5,  // 6: muster.chat.Entry.views:type_name -> muster.chat.View
+	14, // 7: muster.chat.View.content:type_name -> muster.v1.RoomMessage
+	6,  // 8: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
+	15, // 9: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
+	13, // 10: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	13, // 11: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	0,  // 12: muster.chat.Message.created:type_name -> muster.chat.Creation
+	16, // 13: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	14, // [14:14] is the sub-list for method output_type
+	14, // [14:14] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_schema_schema_proto_init() }
@@ -1671,13 +1802,14 @@ func file_actors_chat_schema_schema_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
-			NumEnums:      0,
+			NumEnums:      1,
 			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_actors_chat_schema_schema_proto_goTypes,
 		DependencyIndexes: file_actors_chat_schema_schema_proto_depIdxs,
+		EnumInfos:         file_actors_chat_schema_schema_proto_enumTypes,
 		MessageInfos:      file_actors_chat_schema_schema_proto_msgTypes,
 	}.Build()
 	File_actors_chat_schema_schema_proto = out.File

@@ -277,9 +277,10 @@ func (x *Seat) GetDetails() *wire.MatchPlayer {
 // Pass is an invite, or a place on the waitlist.
 type Pass struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Type          string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`      // of the seat
-	Until         int64                  `protobuf:"varint,2,opt,name=until,proto3" json:"until,omitempty"`   // Unix ms
-	Number        uint64                 `protobuf:"varint,3,opt,name=number,proto3" json:"number,omitempty"` // the lowest number is first on the waitlist
+	Type          string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`          // of the seat
+	Until         int64                  `protobuf:"varint,2,opt,name=until,proto3" json:"until,omitempty"`       // Unix ms
+	Number        uint64                 `protobuf:"varint,3,opt,name=number,proto3" json:"number,omitempty"`     // the lowest number is first on the waitlist
+	Inviter       uint64                 `protobuf:"fixed64,40,opt,name=inviter,proto3" json:"inviter,omitempty"` // a hash of the ordinary member who sent the invite; 0 for moderators and the backend
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -335,6 +336,13 @@ func (x *Pass) GetNumber() uint64 {
 	return 0
 }
 
+func (x *Pass) GetInviter() uint64 {
+	if x != nil {
+		return x.Inviter
+	}
+	return 0
+}
+
 var File_actors_lobby_seating_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
@@ -365,11 +373,12 @@ const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18U \x01(\tR\n" +
 	"attributes\x120\n" +
-	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\"H\n" +
+	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\"b\n" +
 	"\x04Pass\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x03R\x05until\x12\x16\n" +
-	"\x06number\x18\x03 \x01(\x04R\x06numberB\x1dZ\x1bmuster/actors/lobby/seatingb\x06proto3"
+	"\x06number\x18\x03 \x01(\x04R\x06number\x12\x18\n" +
+	"\ainviter\x18( \x01(\x06R\ainviterB\x1dZ\x1bmuster/actors/lobby/seatingb\x06proto3"
 
 var (
 	file_actors_lobby_seating_lobby_proto_rawDescOnce sync.Once

@@ -2726,6 +2726,8 @@ namespace Muster {
 		public string Build = "";
 		/// <summary>The `public` part of the lobby's document.</summary>
 		public JsonValue Public = JsonValue.Null;
+		/// <summary>True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby.</summary>
+		public bool Unattended;
 
 		public static ListedLobby FromJson(JsonValue json) => !Codec.Has(json) ? null : new ListedLobby {
 			Room = Codec.String(json["room"]),
@@ -2740,6 +2742,7 @@ namespace Muster {
 			Ask = Codec.Bool(json["ask"]),
 			Build = Codec.String(json["build"]),
 			Public = json["public"],
+			Unattended = Codec.Bool(json["unattended"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2755,6 +2758,7 @@ namespace Muster {
 			Codec.Put(json, "ask", Ask);
 			Codec.Put(json, "build", Build);
 			Codec.Put(json, "public", Public);
+			Codec.Put(json, "unattended", Unattended);
 			return json;
 		}
 	}
@@ -2778,7 +2782,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator.</summary>
+	/// <summary>RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. In a direct room, it only removes the conversation from the user's list until the next message.</summary>
 	public sealed class RoomQuit : Request<Empty> {
 		/// <summary>The room ID.</summary>
 		public string Room = "";
@@ -3717,6 +3721,10 @@ namespace Muster {
 		public JsonValue Body = JsonValue.Null;
 		/// <summary>The preview text that goes with the new `body`.</summary>
 		public string Preview = "";
+		/// <summary>The maximum number of messages to return, up to 100. A page also ends at about 256 KiB. Without `limit` and `after`, the reply holds all messages.</summary>
+		public uint Limit;
+		/// <summary>The pagination cursor: the `next` value of the previous page.</summary>
+		public string After = "";
 
 		internal override string Method => "scheduled";
 		internal override Repeat Repeat => Repeat.Never;
@@ -3728,6 +3736,8 @@ namespace Muster {
 			Due = Codec.Uint64(json["due"]),
 			Body = json["body"],
 			Preview = Codec.String(json["preview"]),
+			Limit = Codec.Uint32(json["limit"]),
+			After = Codec.String(json["after"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3737,6 +3747,8 @@ namespace Muster {
 			Codec.Put(json, "due", Due);
 			Codec.Put(json, "body", Body);
 			Codec.Put(json, "preview", Preview);
+			Codec.Put(json, "limit", Limit);
+			Codec.Put(json, "after", After);
 			return json;
 		}
 	}
@@ -3745,13 +3757,17 @@ namespace Muster {
 	public sealed class ScheduledReply : Message {
 		/// <summary>The scheduled messages, earliest first.</summary>
 		public List<ScheduledMessage> Messages = new List<ScheduledMessage>();
+		/// <summary>The cursor to pass as `after` for the next page. Absent on the last page.</summary>
+		public string Next = "";
 
 		public static ScheduledReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ScheduledReply {
 			Messages = Codec.List(json["messages"], v => Muster.ScheduledMessage.FromJson(v)),
+			Next = Codec.String(json["next"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "messages", Messages);
+			Codec.Put(json, "next", Next);
 			return json;
 		}
 	}

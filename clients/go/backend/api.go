@@ -1755,6 +1755,9 @@ type ListedLobby struct {
 	Taken int64 `json:"taken,omitzero"`
 	// The available seats of each type, including `spectator`.
 	Types []FreeSeats `json:"types,omitzero"`
+	// True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a
+	// lobby.
+	Unattended bool `json:"unattended,omitzero"`
 }
 
 // Lobby is the state of a lobby: its seats, its phase and its game.
@@ -2801,10 +2804,14 @@ type ScheduledMessage struct {
 type ScheduledReply struct {
 	// The scheduled messages, earliest first.
 	Messages []ScheduledMessage `json:"messages,omitzero"`
+	// The cursor to pass as `after` for the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
 }
 
 // ScheduledRequest holds the parameters of Scheduled.
 type ScheduledRequest struct {
+	// The pagination cursor: the `next` value of the previous page.
+	After string `json:"after,omitzero"`
 	// The new content of the scheduled message.
 	Body any `json:"body,omitzero"`
 	// If true, cancel the scheduled message.
@@ -2813,6 +2820,9 @@ type ScheduledRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// The new time to post the message, in Unix milliseconds. A message that failed is tried again at this time.
 	Due int64 `json:"due,omitzero"`
+	// The maximum number of messages to return, up to 100. A page also ends at about 256 KiB. Without `limit` and
+	// `after`, the reply holds all messages.
+	Limit int64 `json:"limit,omitzero"`
 	// The preview text that goes with the new `body`.
 	Preview string `json:"preview,omitzero"`
 	// List only the scheduled messages for this room. Required with `client_id`.

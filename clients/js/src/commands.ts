@@ -39,7 +39,7 @@ export interface Commands {
   history(params: wire.History, options?: { signal?: AbortSignal }): Promise<wire.HistoryReply>;
   /** Makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
   roomJoin(params: Omit<wire.RoomJoin, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.RoomState>;
-  /** Ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. */
+  /** Ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. In a direct room, it only removes the conversation from the user's list until the next message. */
   roomQuit(params: Omit<wire.RoomQuit, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. Only your backend can add members to a closed room, or add a user whose ban is final. */
   roomAdd(params: Omit<wire.RoomAdd, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.RoomState>;

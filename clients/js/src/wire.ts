@@ -1148,6 +1148,8 @@ export interface ListedLobby {
   build?: string;
   /** The `public` part of the lobby's document. */
   public?: unknown;
+  /** True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby. */
+  unattended?: boolean;
 }
 
 /** FreeSeats counts the available seats of one type. */
@@ -1158,7 +1160,7 @@ export interface FreeSeats {
   free?: number;
 }
 
-/** RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. */
+/** RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. In a direct room, it only removes the conversation from the user's list until the next message. */
 export interface RoomQuit {
   /** The room ID. */
   room: string;
@@ -1558,12 +1560,18 @@ export interface Scheduled {
   body?: unknown;
   /** The preview text that goes with the new `body`. */
   preview?: string;
+  /** The maximum number of messages to return, up to 100. A page also ends at about 256 KiB. Without `limit` and `after`, the reply holds all messages. */
+  limit?: number;
+  /** The pagination cursor: the `next` value of the previous page. */
+  after?: string;
 }
 
 /** ScheduledReply lists a user's scheduled messages. */
 export interface ScheduledReply {
   /** The scheduled messages, earliest first. */
   messages?: ScheduledMessage[];
+  /** The cursor to pass as `after` for the next page. Absent on the last page. */
+  next?: string;
 }
 
 /** ScheduledMessage is a message that waits to be posted at a later time. */

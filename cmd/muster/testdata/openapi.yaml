@@ -2053,6 +2053,9 @@ components:
           items:
             $ref: "#/components/schemas/muster.v1.FreeSeats"
           type: array
+        unattended:
+          description: True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby.
+          type: boolean
       required:
         - room
         - created_at
@@ -2776,6 +2779,9 @@ components:
           items:
             $ref: "#/components/schemas/muster.v1.ScheduledMessage"
           type: array
+        next:
+          description: The cursor to pass as `after` for the next page. Absent on the last page.
+          type: string
       type: object
     muster.v1.Seat:
       additionalProperties: true
@@ -9612,6 +9618,9 @@ paths:
               additionalProperties: false
               description: Scheduled lists the user's scheduled messages, which were sent with `due` and have not been posted yet. With `client_id`, it first updates or cancels one of them.
               properties:
+                after:
+                  description: "The pagination cursor: the `next` value of the previous page."
+                  type: string
                 body:
                   description: The new content of the scheduled message.
                 cancel:
@@ -9622,6 +9631,9 @@ paths:
                   type: string
                 due:
                   description: The new time to post the message, in Unix milliseconds. A message that failed is tried again at this time.
+                  type: integer
+                limit:
+                  description: The maximum number of messages to return, up to 100. A page also ends at about 256 KiB. Without `limit` and `after`, the reply holds all messages.
                   type: integer
                 preview:
                   description: The preview text that goes with the new `body`.

@@ -1579,6 +1579,11 @@ export interface ListedLobby {
   taken?: number;
   /** The available seats of each type, including `spectator`. */
   types?: FreeSeats[];
+  /**
+   * True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a
+   * lobby.
+   */
+  unattended?: boolean;
 }
 
 /** Lobby is the state of a lobby: its seats, its phase and its game. */
@@ -2769,10 +2774,14 @@ export interface ScheduledMessage {
 export interface ScheduledReply {
   /** The scheduled messages, earliest first. */
   messages?: ScheduledMessage[];
+  /** The cursor to pass as `after` for the next page. Absent on the last page. */
+  next?: string;
 }
 
 /** ScheduledRequest holds the parameters of Scheduled. */
 export interface ScheduledRequest {
+  /** The pagination cursor: the `next` value of the previous page. */
+  after?: string;
   /** The new content of the scheduled message. */
   body?: unknown;
   /** If true, cancel the scheduled message. */
@@ -2781,6 +2790,11 @@ export interface ScheduledRequest {
   client_id?: string;
   /** The new time to post the message, in Unix milliseconds. A message that failed is tried again at this time. */
   due?: number;
+  /**
+   * The maximum number of messages to return, up to 100. A page also ends at about 256 KiB. Without `limit` and
+   * `after`, the reply holds all messages.
+   */
+  limit?: number;
   /** The preview text that goes with the new `body`. */
   preview?: string;
   /** List only the scheduled messages for this room. Required with `client_id`. */
