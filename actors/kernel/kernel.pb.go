@@ -100,6 +100,145 @@ func (x *DedupeRecord) GetRejected() bool {
 	return false
 }
 
+// Outcome is a decision about a request that all copies of the request must get: a final rejection, or the room that a
+// join was sent to. It names no user.
+type Outcome struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`                     // the client ID
+	Fingerprint   uint64                 `protobuf:"fixed64,2,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // a hash of the request, its caller and its recipient
+	Code          uint32                 `protobuf:"varint,3,opt,name=code,proto3" json:"code,omitempty"`
+	Room          string                 `protobuf:"bytes,4,opt,name=room,proto3" json:"room,omitempty"`
+	Device        uint32                 `protobuf:"fixed32,5,opt,name=device,proto3" json:"device,omitempty"` // with attempt: the connection that was rejected, if its client resends on purpose
+	Attempt       uint64                 `protobuf:"varint,6,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Outcome) Reset() {
+	*x = Outcome{}
+	mi := &file_actors_kernel_kernel_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Outcome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Outcome) ProtoMessage() {}
+
+func (x *Outcome) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_kernel_kernel_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
+func (*Outcome) Descriptor() ([]byte, []int) {
+	return file_actors_kernel_kernel_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Outcome) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *Outcome) GetFingerprint() uint64 {
+	if x != nil {
+		return x.Fingerprint
+	}
+	return 0
+}
+
+func (x *Outcome) GetCode() uint32 {
+	if x != nil {
+		return x.Code
+	}
+	return 0
+}
+
+func (x *Outcome) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Outcome) GetDevice() uint32 {
+	if x != nil {
+		return x.Device
+	}
+	return 0
+}
+
+func (x *Outcome) GetAttempt() uint64 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+// Outcomes holds the latest outcomes of one caller in one shard, for the client IDs of one hour.
+type Outcomes struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	List          []*Outcome             `protobuf:"bytes,1,rep,name=list,proto3" json:"list,omitempty"`   // ordered by ID
+	Floor         []byte                 `protobuf:"bytes,2,opt,name=floor,proto3" json:"floor,omitempty"` // the highest ID that was dropped from the list
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Outcomes) Reset() {
+	*x = Outcomes{}
+	mi := &file_actors_kernel_kernel_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Outcomes) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Outcomes) ProtoMessage() {}
+
+func (x *Outcomes) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_kernel_kernel_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Outcomes.ProtoReflect.Descriptor instead.
+func (*Outcomes) Descriptor() ([]byte, []int) {
+	return file_actors_kernel_kernel_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Outcomes) GetList() []*Outcome {
+	if x != nil {
+		return x.List
+	}
+	return nil
+}
+
+func (x *Outcomes) GetFloor() []byte {
+	if x != nil {
+		return x.Floor
+	}
+	return nil
+}
+
 var File_actors_kernel_kernel_proto protoreflect.FileDescriptor
 
 const file_actors_kernel_kernel_proto_rawDesc = "" +
@@ -110,7 +249,17 @@ const file_actors_kernel_kernel_proto_rawDesc = "" +
 	"\x02at\x18\x02 \x01(\x03R\x02at\x12\x16\n" +
 	"\x06digest\x18\x03 \x01(\x04R\x06digest\x12\x18\n" +
 	"\apartial\x18\x04 \x01(\bR\apartial\x12\x1a\n" +
-	"\brejected\x182 \x01(\bR\brejectedB\x16Z\x14muster/actors/kernelb\x06proto3"
+	"\brejected\x182 \x01(\bR\brejected\"\x95\x01\n" +
+	"\aOutcome\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
+	"\vfingerprint\x18\x02 \x01(\x06R\vfingerprint\x12\x12\n" +
+	"\x04code\x18\x03 \x01(\rR\x04code\x12\x12\n" +
+	"\x04room\x18\x04 \x01(\tR\x04room\x12\x16\n" +
+	"\x06device\x18\x05 \x01(\aR\x06device\x12\x18\n" +
+	"\aattempt\x18\x06 \x01(\x04R\aattempt\"L\n" +
+	"\bOutcomes\x12*\n" +
+	"\x04list\x18\x01 \x03(\v2\x16.muster.kernel.OutcomeR\x04list\x12\x14\n" +
+	"\x05floor\x18\x02 \x01(\fR\x05floorB\x16Z\x14muster/actors/kernelb\x06proto3"
 
 var (
 	file_actors_kernel_kernel_proto_rawDescOnce sync.Once
@@ -124,16 +273,19 @@ func file_actors_kernel_kernel_proto_rawDescGZIP() []byte {
 	return file_actors_kernel_kernel_proto_rawDescData
 }
 
-var file_actors_kernel_kernel_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_actors_kernel_kernel_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_actors_kernel_kernel_proto_goTypes = []any{
 	(*DedupeRecord)(nil), // 0: muster.kernel.DedupeRecord
+	(*Outcome)(nil),      // 1: muster.kernel.Outcome
+	(*Outcomes)(nil),     // 2: muster.kernel.Outcomes
 }
 var file_actors_kernel_kernel_proto_depIdxs = []int32{
-	0, // [0:0] is the sub-list for method output_type
-	0, // [0:0] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	1, // 0: muster.kernel.Outcomes.list:type_name -> muster.kernel.Outcome
+	1, // [1:1] is the sub-list for method output_type
+	1, // [1:1] is the sub-list for method input_type
+	1, // [1:1] is the sub-list for extension type_name
+	1, // [1:1] is the sub-list for extension extendee
+	0, // [0:1] is the sub-list for field type_name
 }
 
 func init() { file_actors_kernel_kernel_proto_init() }
@@ -147,7 +299,7 @@ func file_actors_kernel_kernel_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_kernel_kernel_proto_rawDesc), len(file_actors_kernel_kernel_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   1,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

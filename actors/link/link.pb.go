@@ -1836,6 +1836,7 @@ type Act struct {
 	//	*Act_Regraph
 	//	*Act_Command
 	//	*Act_Ack
+	//	*Act_Veto
 	What             isAct_What   `protobuf_oneof:"what"`
 	Id               []byte       `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // of command: its client_id, 16 bytes
 	List             bool         `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`                                                 // command is for the user's list of conversations
@@ -1852,6 +1853,9 @@ type Act struct {
 	LobbiesExhausted bool         `protobuf:"varint,41,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"` // with room: user has reached the quota of created lobbies
 	Attributes       string       `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                      // of user, as its token says them
 	Party            []*Companion `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`                                                // who is in the party that command names, as its shard has said
+	IdempotentId     []byte       `protobuf:"bytes,81,opt,name=idempotent_id,json=idempotentId,proto3" json:"idempotent_id,omitempty"`              // instead of id, for a command that is not deduplicated: only a rejection is recorded
+	SessionFull      bool         `protobuf:"varint,82,opt,name=session_full,json=sessionFull,proto3" json:"session_full,omitempty"`                // the caller's session cannot enter the room, so a lobby must not seat them
+	Resender         *Resender    `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set if the client repeats a rejected command on purpose, with the same id
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -2081,6 +2085,15 @@ func (x *Act) GetAck() *DeviceAck {
 	return nil
 }
 
+func (x *Act) GetVeto() *Veto {
+	if x != nil {
+		if x, ok := x.What.(*Act_Veto); ok {
+			return x.Veto
+		}
+	}
+	return nil
+}
+
 func (x *Act) GetId() []byte {
 	if x != nil {
 		return x.Id
@@ -2186,6 +2199,27 @@ func (x *Act) GetParty() []*Companion {
 	return nil
 }
 
+func (x *Act) GetIdempotentId() []byte {
+	if x != nil {
+		return x.IdempotentId
+	}
+	return nil
+}
+
+func (x *Act) GetSessionFull() bool {
+	if x != nil {
+		return x.SessionFull
+	}
+	return false
+}
+
+func (x *Act) GetResender() *Resender {
+	if x != nil {
+		return x.Resender
+	}
+	return nil
+}
+
 type isAct_What interface {
 	isAct_What()
 }
@@ -2258,6 +2292,10 @@ type Act_Ack struct {
 	Ack *DeviceAck `protobuf:"bytes,110,opt,name=ack,proto3,oneof"`
 }
 
+type Act_Veto struct {
+	Veto *Veto `protobuf:"bytes,80,opt,name=veto,proto3,oneof"` // instead of command, so that a core node that does not know it executes nothing
+}
+
 func (*Act_Claim) isAct_What() {}
 
 func (*Act_EndClaim) isAct_What() {}
@@ -2292,6 +2330,122 @@ func (*Act_Command) isAct_What() {}
 
 func (*Act_Ack) isAct_What() {}
 
+func (*Act_Veto) isAct_What() {}
+
+// Veto is a command that the edge node rejects. Its owner records that, unless it has already applied another copy.
+type Veto struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Command       *wire.Command          `protobuf:"bytes,1,opt,name=command,proto3" json:"command,omitempty"`
+	Code          Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
+	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Veto) Reset() {
+	*x = Veto{}
+	mi := &file_actors_link_link_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Veto) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Veto) ProtoMessage() {}
+
+func (x *Veto) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Veto.ProtoReflect.Descriptor instead.
+func (*Veto) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Veto) GetCommand() *wire.Command {
+	if x != nil {
+		return x.Command
+	}
+	return nil
+}
+
+func (x *Veto) GetCode() Code {
+	if x != nil {
+		return x.Code
+	}
+	return Code_OK
+}
+
+func (x *Veto) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
+// Resender identifies a connection. A copy of a command from the same or a later connection of a device is not delayed.
+type Resender struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        uint32                 `protobuf:"fixed32,1,opt,name=device,proto3" json:"device,omitempty"` // a hash of the device ID
+	Attempt       uint64                 `protobuf:"varint,2,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Resender) Reset() {
+	*x = Resender{}
+	mi := &file_actors_link_link_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Resender) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Resender) ProtoMessage() {}
+
+func (x *Resender) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Resender.ProtoReflect.Descriptor instead.
+func (*Resender) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Resender) GetDevice() uint32 {
+	if x != nil {
+		return x.Device
+	}
+	return 0
+}
+
+func (x *Resender) GetAttempt() uint64 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
 type Acted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
@@ -2312,7 +2466,7 @@ type Acted struct {
 
 func (x *Acted) Reset() {
 	*x = Acted{}
-	mi := &file_actors_link_link_proto_msgTypes[11]
+	mi := &file_actors_link_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2324,7 +2478,7 @@ func (x *Acted) String() string {
 func (*Acted) ProtoMessage() {}
 
 func (x *Acted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[11]
+	mi := &file_actors_link_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2337,7 +2491,7 @@ func (x *Acted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acted.ProtoReflect.Descriptor instead.
 func (*Acted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{11}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Acted) GetCall() uint64 {
@@ -2434,7 +2588,7 @@ type ContactAct struct {
 
 func (x *ContactAct) Reset() {
 	*x = ContactAct{}
-	mi := &file_actors_link_link_proto_msgTypes[12]
+	mi := &file_actors_link_link_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2446,7 +2600,7 @@ func (x *ContactAct) String() string {
 func (*ContactAct) ProtoMessage() {}
 
 func (x *ContactAct) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[12]
+	mi := &file_actors_link_link_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2459,7 +2613,7 @@ func (x *ContactAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactAct.ProtoReflect.Descriptor instead.
 func (*ContactAct) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{12}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ContactAct) GetUser() string {
@@ -2490,7 +2644,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_actors_link_link_proto_msgTypes[13]
+	mi := &file_actors_link_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2502,7 +2656,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[13]
+	mi := &file_actors_link_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2515,7 +2669,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{13}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Import) GetReplace() bool {
@@ -2568,7 +2722,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_actors_link_link_proto_msgTypes[14]
+	mi := &file_actors_link_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2580,7 +2734,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[14]
+	mi := &file_actors_link_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2593,7 +2747,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{14}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -2657,7 +2811,7 @@ type ContactsChanged struct {
 
 func (x *ContactsChanged) Reset() {
 	*x = ContactsChanged{}
-	mi := &file_actors_link_link_proto_msgTypes[15]
+	mi := &file_actors_link_link_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2669,7 +2823,7 @@ func (x *ContactsChanged) String() string {
 func (*ContactsChanged) ProtoMessage() {}
 
 func (x *ContactsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[15]
+	mi := &file_actors_link_link_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2682,7 +2836,7 @@ func (x *ContactsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsChanged.ProtoReflect.Descriptor instead.
 func (*ContactsChanged) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{15}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ContactsChanged) GetApp() string {
@@ -2723,7 +2877,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_actors_link_link_proto_msgTypes[16]
+	mi := &file_actors_link_link_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2735,7 +2889,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[16]
+	mi := &file_actors_link_link_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2748,7 +2902,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{16}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Publish) GetSender() string {
@@ -2826,7 +2980,7 @@ type Published struct {
 
 func (x *Published) Reset() {
 	*x = Published{}
-	mi := &file_actors_link_link_proto_msgTypes[17]
+	mi := &file_actors_link_link_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2838,7 +2992,7 @@ func (x *Published) String() string {
 func (*Published) ProtoMessage() {}
 
 func (x *Published) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[17]
+	mi := &file_actors_link_link_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2851,7 +3005,7 @@ func (x *Published) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Published.ProtoReflect.Descriptor instead.
 func (*Published) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{17}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Published) GetEpoch() uint64 {
@@ -2895,7 +3049,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_actors_link_link_proto_msgTypes[18]
+	mi := &file_actors_link_link_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2907,7 +3061,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[18]
+	mi := &file_actors_link_link_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2920,7 +3074,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{18}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -2971,7 +3125,7 @@ type DeviceSet struct {
 
 func (x *DeviceSet) Reset() {
 	*x = DeviceSet{}
-	mi := &file_actors_link_link_proto_msgTypes[19]
+	mi := &file_actors_link_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2983,7 +3137,7 @@ func (x *DeviceSet) String() string {
 func (*DeviceSet) ProtoMessage() {}
 
 func (x *DeviceSet) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[19]
+	mi := &file_actors_link_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2996,7 +3150,7 @@ func (x *DeviceSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceSet.ProtoReflect.Descriptor instead.
 func (*DeviceSet) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{19}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *DeviceSet) GetDevice() string {
@@ -3048,7 +3202,7 @@ type OutboxAck struct {
 
 func (x *OutboxAck) Reset() {
 	*x = OutboxAck{}
-	mi := &file_actors_link_link_proto_msgTypes[20]
+	mi := &file_actors_link_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3060,7 +3214,7 @@ func (x *OutboxAck) String() string {
 func (*OutboxAck) ProtoMessage() {}
 
 func (x *OutboxAck) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[20]
+	mi := &file_actors_link_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3073,7 +3227,7 @@ func (x *OutboxAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxAck.ProtoReflect.Descriptor instead.
 func (*OutboxAck) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{20}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *OutboxAck) GetApp() string {
@@ -3130,7 +3284,7 @@ type DeviceAck struct {
 
 func (x *DeviceAck) Reset() {
 	*x = DeviceAck{}
-	mi := &file_actors_link_link_proto_msgTypes[21]
+	mi := &file_actors_link_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3142,7 +3296,7 @@ func (x *DeviceAck) String() string {
 func (*DeviceAck) ProtoMessage() {}
 
 func (x *DeviceAck) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[21]
+	mi := &file_actors_link_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3155,7 +3309,7 @@ func (x *DeviceAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAck.ProtoReflect.Descriptor instead.
 func (*DeviceAck) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{21}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *DeviceAck) GetDevice() string {
@@ -3196,7 +3350,7 @@ type OutboxBatch struct {
 
 func (x *OutboxBatch) Reset() {
 	*x = OutboxBatch{}
-	mi := &file_actors_link_link_proto_msgTypes[22]
+	mi := &file_actors_link_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3208,7 +3362,7 @@ func (x *OutboxBatch) String() string {
 func (*OutboxBatch) ProtoMessage() {}
 
 func (x *OutboxBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[22]
+	mi := &file_actors_link_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3221,7 +3375,7 @@ func (x *OutboxBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxBatch.ProtoReflect.Descriptor instead.
 func (*OutboxBatch) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{22}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *OutboxBatch) GetApp() string {
@@ -3291,7 +3445,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_actors_link_link_proto_msgTypes[23]
+	mi := &file_actors_link_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3303,7 +3457,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[23]
+	mi := &file_actors_link_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3316,7 +3470,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{23}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -3357,7 +3511,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_actors_link_link_proto_msgTypes[24]
+	mi := &file_actors_link_link_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3369,7 +3523,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[24]
+	mi := &file_actors_link_link_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3382,7 +3536,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{24}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -3481,7 +3635,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_actors_link_link_proto_msgTypes[25]
+	mi := &file_actors_link_link_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3493,7 +3647,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[25]
+	mi := &file_actors_link_link_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3506,7 +3660,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{25}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Transfer) GetSource() uint32 {
@@ -3713,7 +3867,7 @@ type TransferDone struct {
 
 func (x *TransferDone) Reset() {
 	*x = TransferDone{}
-	mi := &file_actors_link_link_proto_msgTypes[26]
+	mi := &file_actors_link_link_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3725,7 +3879,7 @@ func (x *TransferDone) String() string {
 func (*TransferDone) ProtoMessage() {}
 
 func (x *TransferDone) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[26]
+	mi := &file_actors_link_link_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3738,7 +3892,7 @@ func (x *TransferDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferDone.ProtoReflect.Descriptor instead.
 func (*TransferDone) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{26}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *TransferDone) GetSource() uint32 {
@@ -3782,7 +3936,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_actors_link_link_proto_msgTypes[27]
+	mi := &file_actors_link_link_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3794,7 +3948,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[27]
+	mi := &file_actors_link_link_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3807,7 +3961,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{27}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Handover) GetTerm() uint64 {
@@ -3843,7 +3997,7 @@ type HandedUser struct {
 
 func (x *HandedUser) Reset() {
 	*x = HandedUser{}
-	mi := &file_actors_link_link_proto_msgTypes[28]
+	mi := &file_actors_link_link_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3855,7 +4009,7 @@ func (x *HandedUser) String() string {
 func (*HandedUser) ProtoMessage() {}
 
 func (x *HandedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[28]
+	mi := &file_actors_link_link_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3868,7 +4022,7 @@ func (x *HandedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedUser.ProtoReflect.Descriptor instead.
 func (*HandedUser) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{28}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *HandedUser) GetApp() string {
@@ -3913,7 +4067,7 @@ type HandedSession struct {
 
 func (x *HandedSession) Reset() {
 	*x = HandedSession{}
-	mi := &file_actors_link_link_proto_msgTypes[29]
+	mi := &file_actors_link_link_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3925,7 +4079,7 @@ func (x *HandedSession) String() string {
 func (*HandedSession) ProtoMessage() {}
 
 func (x *HandedSession) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[29]
+	mi := &file_actors_link_link_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3938,7 +4092,7 @@ func (x *HandedSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedSession.ProtoReflect.Descriptor instead.
 func (*HandedSession) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{29}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *HandedSession) GetAttach() *Attach {
@@ -3996,7 +4150,7 @@ type HandedPlace struct {
 
 func (x *HandedPlace) Reset() {
 	*x = HandedPlace{}
-	mi := &file_actors_link_link_proto_msgTypes[30]
+	mi := &file_actors_link_link_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4008,7 +4162,7 @@ func (x *HandedPlace) String() string {
 func (*HandedPlace) ProtoMessage() {}
 
 func (x *HandedPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[30]
+	mi := &file_actors_link_link_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4021,7 +4175,7 @@ func (x *HandedPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandedPlace.ProtoReflect.Descriptor instead.
 func (*HandedPlace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{30}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *HandedPlace) GetEnter() *RoomCommand {
@@ -4077,7 +4231,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_actors_link_link_proto_msgTypes[31]
+	mi := &file_actors_link_link_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4089,7 +4243,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[31]
+	mi := &file_actors_link_link_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4102,7 +4256,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{31}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Claim) GetId() string {
@@ -4186,7 +4340,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_actors_link_link_proto_msgTypes[32]
+	mi := &file_actors_link_link_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4198,7 +4352,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[32]
+	mi := &file_actors_link_link_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4211,7 +4365,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{32}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Rule) GetField() uint32 {
@@ -4246,7 +4400,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_actors_link_link_proto_msgTypes[33]
+	mi := &file_actors_link_link_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4258,7 +4412,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[33]
+	mi := &file_actors_link_link_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4271,7 +4425,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{33}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Grant) GetTo() string {
@@ -4305,7 +4459,7 @@ type Audience struct {
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_actors_link_link_proto_msgTypes[34]
+	mi := &file_actors_link_link_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4317,7 +4471,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[34]
+	mi := &file_actors_link_link_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4330,7 +4484,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{34}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Audience) GetRules() []*Rule {
@@ -4363,7 +4517,7 @@ type Relations struct {
 
 func (x *Relations) Reset() {
 	*x = Relations{}
-	mi := &file_actors_link_link_proto_msgTypes[35]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4375,7 +4529,7 @@ func (x *Relations) String() string {
 func (*Relations) ProtoMessage() {}
 
 func (x *Relations) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[35]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4388,7 +4542,7 @@ func (x *Relations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relations.ProtoReflect.Descriptor instead.
 func (*Relations) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{35}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Relations) GetContactsAdd() []string {
@@ -4452,7 +4606,7 @@ type Kick struct {
 
 func (x *Kick) Reset() {
 	*x = Kick{}
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4464,7 +4618,7 @@ func (x *Kick) String() string {
 func (*Kick) ProtoMessage() {}
 
 func (x *Kick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4477,7 +4631,7 @@ func (x *Kick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Kick.ProtoReflect.Descriptor instead.
 func (*Kick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Kick) GetDevice() string {
@@ -4519,7 +4673,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4531,7 +4685,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4544,7 +4698,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Revoke) GetBefore() int64 {
@@ -4583,7 +4737,7 @@ type Interest struct {
 
 func (x *Interest) Reset() {
 	*x = Interest{}
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4595,7 +4749,7 @@ func (x *Interest) String() string {
 func (*Interest) ProtoMessage() {}
 
 func (x *Interest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4608,7 +4762,7 @@ func (x *Interest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Interest.ProtoReflect.Descriptor instead.
 func (*Interest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Interest) GetCall() uint64 {
@@ -4668,7 +4822,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4680,7 +4834,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4693,7 +4847,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Query) GetCall() uint64 {
@@ -4748,7 +4902,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4760,7 +4914,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4773,7 +4927,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Device) GetClass() uint32 {
@@ -4810,7 +4964,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4822,7 +4976,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4835,7 +4989,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *View) GetMask() uint32 {
@@ -4929,7 +5083,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4941,7 +5095,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4954,7 +5108,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Row) GetUser() string {
@@ -5004,7 +5158,7 @@ type Views struct {
 
 func (x *Views) Reset() {
 	*x = Views{}
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5016,7 +5170,7 @@ func (x *Views) String() string {
 func (*Views) ProtoMessage() {}
 
 func (x *Views) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5029,7 +5183,7 @@ func (x *Views) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Views.ProtoReflect.Descriptor instead.
 func (*Views) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Views) GetCall() uint64 {
@@ -5075,7 +5229,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5087,7 +5241,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5100,7 +5254,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Change) GetApp() string {
@@ -5153,7 +5307,7 @@ type Remask struct {
 
 func (x *Remask) Reset() {
 	*x = Remask{}
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5165,7 +5319,7 @@ func (x *Remask) String() string {
 func (*Remask) ProtoMessage() {}
 
 func (x *Remask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5178,7 +5332,7 @@ func (x *Remask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remask.ProtoReflect.Descriptor instead.
 func (*Remask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Remask) GetApp() string {
@@ -5242,7 +5396,7 @@ type SelfView struct {
 
 func (x *SelfView) Reset() {
 	*x = SelfView{}
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5254,7 +5408,7 @@ func (x *SelfView) String() string {
 func (*SelfView) ProtoMessage() {}
 
 func (x *SelfView) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5267,7 +5421,7 @@ func (x *SelfView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SelfView.ProtoReflect.Descriptor instead.
 func (*SelfView) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *SelfView) GetApp() string {
@@ -5352,7 +5506,7 @@ type Resight struct {
 
 func (x *Resight) Reset() {
 	*x = Resight{}
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5364,7 +5518,7 @@ func (x *Resight) String() string {
 func (*Resight) ProtoMessage() {}
 
 func (x *Resight) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5377,7 +5531,7 @@ func (x *Resight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resight.ProtoReflect.Descriptor instead.
 func (*Resight) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Resight) GetApp() string {
@@ -5416,7 +5570,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5428,7 +5582,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5441,7 +5595,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Typing) GetApp() string {
@@ -5507,7 +5661,7 @@ type TypingOut struct {
 
 func (x *TypingOut) Reset() {
 	*x = TypingOut{}
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5519,7 +5673,7 @@ func (x *TypingOut) String() string {
 func (*TypingOut) ProtoMessage() {}
 
 func (x *TypingOut) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5532,7 +5686,7 @@ func (x *TypingOut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingOut.ProtoReflect.Descriptor instead.
 func (*TypingOut) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *TypingOut) GetApp() string {
@@ -5590,7 +5744,7 @@ type CloseConn struct {
 
 func (x *CloseConn) Reset() {
 	*x = CloseConn{}
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5602,7 +5756,7 @@ func (x *CloseConn) String() string {
 func (*CloseConn) ProtoMessage() {}
 
 func (x *CloseConn) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5615,7 +5769,7 @@ func (x *CloseConn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseConn.ProtoReflect.Descriptor instead.
 func (*CloseConn) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *CloseConn) GetApp() string {
@@ -5674,7 +5828,7 @@ type Announce struct {
 
 func (x *Announce) Reset() {
 	*x = Announce{}
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5686,7 +5840,7 @@ func (x *Announce) String() string {
 func (*Announce) ProtoMessage() {}
 
 func (x *Announce) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5699,7 +5853,7 @@ func (x *Announce) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Announce.ProtoReflect.Descriptor instead.
 func (*Announce) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Announce) GetId() uint64 {
@@ -5794,7 +5948,7 @@ type Watched struct {
 
 func (x *Watched) Reset() {
 	*x = Watched{}
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5806,7 +5960,7 @@ func (x *Watched) String() string {
 func (*Watched) ProtoMessage() {}
 
 func (x *Watched) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5819,7 +5973,7 @@ func (x *Watched) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watched.ProtoReflect.Descriptor instead.
 func (*Watched) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Watched) GetApp() string {
@@ -5868,7 +6022,7 @@ type Seen struct {
 
 func (x *Seen) Reset() {
 	*x = Seen{}
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5880,7 +6034,7 @@ func (x *Seen) String() string {
 func (*Seen) ProtoMessage() {}
 
 func (x *Seen) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5893,7 +6047,7 @@ func (x *Seen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seen.ProtoReflect.Descriptor instead.
 func (*Seen) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Seen) GetApp() string {
@@ -5921,7 +6075,7 @@ type AnnounceAgain struct {
 
 func (x *AnnounceAgain) Reset() {
 	*x = AnnounceAgain{}
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5933,7 +6087,7 @@ func (x *AnnounceAgain) String() string {
 func (*AnnounceAgain) ProtoMessage() {}
 
 func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5946,7 +6100,7 @@ func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceAgain.ProtoReflect.Descriptor instead.
 func (*AnnounceAgain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *AnnounceAgain) GetApp() string {
@@ -5988,7 +6142,7 @@ type RoomCommand struct {
 
 func (x *RoomCommand) Reset() {
 	*x = RoomCommand{}
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6000,7 +6154,7 @@ func (x *RoomCommand) String() string {
 func (*RoomCommand) ProtoMessage() {}
 
 func (x *RoomCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6013,7 +6167,7 @@ func (x *RoomCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCommand.ProtoReflect.Descriptor instead.
 func (*RoomCommand) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *RoomCommand) GetCall() uint64 {
@@ -6168,7 +6322,7 @@ type SessionGrace struct {
 
 func (x *SessionGrace) Reset() {
 	*x = SessionGrace{}
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6180,7 +6334,7 @@ func (x *SessionGrace) String() string {
 func (*SessionGrace) ProtoMessage() {}
 
 func (x *SessionGrace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6193,7 +6347,7 @@ func (x *SessionGrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionGrace.ProtoReflect.Descriptor instead.
 func (*SessionGrace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *SessionGrace) GetClass() uint32 {
@@ -6231,7 +6385,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6243,7 +6397,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6256,7 +6410,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *RoomEnter) GetOccupy() bool {
@@ -6319,7 +6473,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6331,7 +6485,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6344,7 +6498,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Occupant) GetUser() string {
@@ -6440,7 +6594,7 @@ type RoomReply struct {
 
 func (x *RoomReply) Reset() {
 	*x = RoomReply{}
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6452,7 +6606,7 @@ func (x *RoomReply) String() string {
 func (*RoomReply) ProtoMessage() {}
 
 func (x *RoomReply) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6465,7 +6619,7 @@ func (x *RoomReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomReply.ProtoReflect.Descriptor instead.
 func (*RoomReply) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *RoomReply) GetCall() uint64 {
@@ -6590,7 +6744,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6602,7 +6756,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6615,7 +6769,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *RoomChange) GetApp() string {
@@ -6700,7 +6854,7 @@ type RoomSaid struct {
 
 func (x *RoomSaid) Reset() {
 	*x = RoomSaid{}
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6712,7 +6866,7 @@ func (x *RoomSaid) String() string {
 func (*RoomSaid) ProtoMessage() {}
 
 func (x *RoomSaid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6725,7 +6879,7 @@ func (x *RoomSaid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSaid.ProtoReflect.Descriptor instead.
 func (*RoomSaid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RoomSaid) GetApp() string {
@@ -6812,7 +6966,7 @@ type Follow struct {
 
 func (x *Follow) Reset() {
 	*x = Follow{}
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6824,7 +6978,7 @@ func (x *Follow) String() string {
 func (*Follow) ProtoMessage() {}
 
 func (x *Follow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6837,7 +6991,7 @@ func (x *Follow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Follow.ProtoReflect.Descriptor instead.
 func (*Follow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Follow) GetCall() uint64 {
@@ -6890,7 +7044,7 @@ type Following struct {
 
 func (x *Following) Reset() {
 	*x = Following{}
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6902,7 +7056,7 @@ func (x *Following) String() string {
 func (*Following) ProtoMessage() {}
 
 func (x *Following) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6915,7 +7069,7 @@ func (x *Following) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Following.ProtoReflect.Descriptor instead.
 func (*Following) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Following) GetCall() uint64 {
@@ -6973,7 +7127,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6985,7 +7139,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6998,7 +7152,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Admission) GetApp() string {
@@ -7040,7 +7194,7 @@ type ListWanted struct {
 
 func (x *ListWanted) Reset() {
 	*x = ListWanted{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7052,7 +7206,7 @@ func (x *ListWanted) String() string {
 func (*ListWanted) ProtoMessage() {}
 
 func (x *ListWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7065,7 +7219,7 @@ func (x *ListWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWanted.ProtoReflect.Descriptor instead.
 func (*ListWanted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ListWanted) GetBy() uint32 {
@@ -7097,7 +7251,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7109,7 +7263,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7122,7 +7276,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Listed) GetSource() uint32 {
@@ -7179,7 +7333,7 @@ type Listing struct {
 
 func (x *Listing) Reset() {
 	*x = Listing{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7191,7 +7345,7 @@ func (x *Listing) String() string {
 func (*Listing) ProtoMessage() {}
 
 func (x *Listing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7204,7 +7358,7 @@ func (x *Listing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listing.ProtoReflect.Descriptor instead.
 func (*Listing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Listing) GetApp() string {
@@ -7247,13 +7401,14 @@ type Find struct {
 	//	*Find_Friend
 	//	*Find_Try
 	What          isFind_What `protobuf_oneof:"what"`
+	Id            []byte      `protobuf:"bytes,80,opt,name=id,proto3" json:"id,omitempty"` // with code or friend: the join's client_id, whose copies must get the same result
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7265,7 +7420,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7278,7 +7433,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Find) GetUser() string {
@@ -7340,6 +7495,13 @@ func (x *Find) GetTry() bool {
 	return false
 }
 
+func (x *Find) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
 type isFind_What interface {
 	isFind_What()
 }
@@ -7386,7 +7548,7 @@ type Quick struct {
 
 func (x *Quick) Reset() {
 	*x = Quick{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7398,7 +7560,7 @@ func (x *Quick) String() string {
 func (*Quick) ProtoMessage() {}
 
 func (x *Quick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7411,7 +7573,7 @@ func (x *Quick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quick.ProtoReflect.Descriptor instead.
 func (*Quick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Quick) GetJoin() *wire.RoomJoin {
@@ -7453,7 +7615,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7465,7 +7627,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7478,7 +7640,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Found) GetRoom() string {
@@ -7518,7 +7680,7 @@ type ChannelEvent struct {
 
 func (x *ChannelEvent) Reset() {
 	*x = ChannelEvent{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7530,7 +7692,7 @@ func (x *ChannelEvent) String() string {
 func (*ChannelEvent) ProtoMessage() {}
 
 func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7543,7 +7705,7 @@ func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelEvent.ProtoReflect.Descriptor instead.
 func (*ChannelEvent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ChannelEvent) GetRoom() string {
@@ -7607,7 +7769,7 @@ type ChannelQuery struct {
 
 func (x *ChannelQuery) Reset() {
 	*x = ChannelQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7619,7 +7781,7 @@ func (x *ChannelQuery) String() string {
 func (*ChannelQuery) ProtoMessage() {}
 
 func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7632,7 +7794,7 @@ func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelQuery.ProtoReflect.Descriptor instead.
 func (*ChannelQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ChannelQuery) GetRoom() string {
@@ -7668,7 +7830,7 @@ type Channel struct {
 
 func (x *Channel) Reset() {
 	*x = Channel{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7680,7 +7842,7 @@ func (x *Channel) String() string {
 func (*Channel) ProtoMessage() {}
 
 func (x *Channel) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7693,7 +7855,7 @@ func (x *Channel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Channel.ProtoReflect.Descriptor instead.
 func (*Channel) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Channel) GetRoom() string {
@@ -7763,7 +7925,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7775,7 +7937,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7788,7 +7950,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -8200,7 +8362,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8212,7 +8374,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8225,7 +8387,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Relay) GetEdge() string {
@@ -8313,7 +8475,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8325,7 +8487,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8338,7 +8500,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Post) GetApp() string {
@@ -8394,7 +8556,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8406,7 +8568,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8419,7 +8581,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -8451,7 +8613,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8463,7 +8625,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8476,7 +8638,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Counted) GetApp() string {
@@ -8541,7 +8703,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8553,7 +8715,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8566,7 +8728,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Bearer) GetUser() string {
@@ -8608,7 +8770,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8620,7 +8782,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8633,7 +8795,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Erased) GetUser() string {
@@ -8661,7 +8823,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8673,7 +8835,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8686,7 +8848,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -8713,7 +8875,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8725,7 +8887,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8738,7 +8900,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -8758,7 +8920,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8770,7 +8932,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8783,7 +8945,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -8812,7 +8974,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8824,7 +8986,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8837,7 +8999,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -8873,7 +9035,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8885,7 +9047,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8898,7 +9060,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Consent) GetBy() string {
@@ -8934,7 +9096,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8946,7 +9108,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8959,7 +9121,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Party) GetRoom() string {
@@ -8993,7 +9155,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9005,7 +9167,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9018,7 +9180,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Companion) GetUser() string {
@@ -9046,7 +9208,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9058,7 +9220,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9071,7 +9233,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Naming) GetUser() string {
@@ -9100,7 +9262,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9112,7 +9274,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9125,7 +9287,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -9160,7 +9322,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9172,7 +9334,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9185,7 +9347,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -9220,7 +9382,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9232,7 +9394,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9245,7 +9407,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -9280,7 +9442,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9292,7 +9454,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9305,7 +9467,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -9340,7 +9502,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9352,7 +9514,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9365,7 +9527,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -9442,7 +9604,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9454,7 +9616,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9467,7 +9629,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -9501,7 +9663,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9513,7 +9675,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9526,7 +9688,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Explain) GetUser() string {
@@ -9578,7 +9740,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9590,7 +9752,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9603,7 +9765,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -9932,8 +10094,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\x8d\n" +
-	"\n" +
+	"\t_inactive\"\xb1\v\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -9958,7 +10119,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06import\x18\x17 \x01(\v2\x13.muster.link.ImportH\x00R\x06import\x12\x1a\n" +
 	"\aregraph\x18\x18 \x01(\bH\x00R\aregraph\x12.\n" +
 	"\acommand\x18\x1a \x01(\v2\x12.muster.v1.CommandH\x00R\acommand\x12*\n" +
-	"\x03ack\x18n \x01(\v2\x16.muster.link.DeviceAckH\x00R\x03ack\x12\x0e\n" +
+	"\x03ack\x18n \x01(\v2\x16.muster.link.DeviceAckH\x00R\x03ack\x12'\n" +
+	"\x04veto\x18P \x01(\v2\x11.muster.link.VetoH\x00R\x04veto\x12\x0e\n" +
 	"\x02id\x18\x1c \x01(\fR\x02id\x12\x12\n" +
 	"\x04list\x18\x1d \x01(\bR\x04list\x12\x12\n" +
 	"\x04room\x18\x1b \x01(\tR\x04room\x12\x16\n" +
@@ -9975,8 +10137,18 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18< \x01(\tR\n" +
 	"attributes\x12,\n" +
-	"\x05party\x18= \x03(\v2\x16.muster.link.CompanionR\x05partyB\x06\n" +
-	"\x04what\"\xf4\x02\n" +
+	"\x05party\x18= \x03(\v2\x16.muster.link.CompanionR\x05party\x12#\n" +
+	"\ridempotent_id\x18Q \x01(\fR\fidempotentId\x12!\n" +
+	"\fsession_full\x18R \x01(\bR\vsessionFull\x121\n" +
+	"\bresender\x18S \x01(\v2\x15.muster.link.ResenderR\bresenderB\x06\n" +
+	"\x04what\"u\n" +
+	"\x04Veto\x12,\n" +
+	"\acommand\x18\x01 \x01(\v2\x12.muster.v1.CommandR\acommand\x12%\n" +
+	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"<\n" +
+	"\bResender\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\aR\x06device\x12\x18\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xf4\x02\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -10405,14 +10577,15 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12(\n" +
 	"\x03row\x18\x03 \x01(\v2\x16.muster.v1.ListedLobbyR\x03row\x12\x16\n" +
-	"\x06seated\x18\x04 \x03(\tR\x06seated\"\xbe\x01\n" +
+	"\x06seated\x18\x04 \x03(\tR\x06seated\"\xce\x01\n" +
 	"\x04Find\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12*\n" +
 	"\x04list\x18\x02 \x01(\v2\x14.muster.v1.LobbyListH\x00R\x04list\x12*\n" +
 	"\x05quick\x18\x03 \x01(\v2\x12.muster.link.QuickH\x00R\x05quick\x12\x14\n" +
 	"\x04code\x18\x04 \x01(\tH\x00R\x04code\x12\x18\n" +
 	"\x06friend\x18\x05 \x01(\tH\x00R\x06friend\x12\x12\n" +
-	"\x03try\x18\x06 \x01(\bH\x00R\x03tryB\x06\n" +
+	"\x03try\x18\x06 \x01(\bH\x00R\x03try\x12\x0e\n" +
+	"\x02id\x18P \x01(\fR\x02idB\x06\n" +
 	"\x04what\"t\n" +
 	"\x05Quick\x12'\n" +
 	"\x04join\x18\x01 \x01(\v2\x13.muster.v1.RoomJoinR\x04join\x12\x0e\n" +
@@ -10661,7 +10834,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 98)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 100)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                // 0: muster.link.Code
 	(Cause)(0),               // 1: muster.link.Cause
@@ -10676,100 +10849,102 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Report)(nil),           // 10: muster.link.Report
 	(*Active)(nil),           // 11: muster.link.Active
 	(*Act)(nil),              // 12: muster.link.Act
-	(*Acted)(nil),            // 13: muster.link.Acted
-	(*ContactAct)(nil),       // 14: muster.link.ContactAct
-	(*Import)(nil),           // 15: muster.link.Import
-	(*ContactRow)(nil),       // 16: muster.link.ContactRow
-	(*ContactsChanged)(nil),  // 17: muster.link.ContactsChanged
-	(*Publish)(nil),          // 18: muster.link.Publish
-	(*Published)(nil),        // 19: muster.link.Published
-	(*NotifyWhen)(nil),       // 20: muster.link.NotifyWhen
-	(*DeviceSet)(nil),        // 21: muster.link.DeviceSet
-	(*OutboxAck)(nil),        // 22: muster.link.OutboxAck
-	(*DeviceAck)(nil),        // 23: muster.link.DeviceAck
-	(*OutboxBatch)(nil),      // 24: muster.link.OutboxBatch
-	(*OutboxGap)(nil),        // 25: muster.link.OutboxGap
-	(*OutboxEntry)(nil),      // 26: muster.link.OutboxEntry
-	(*Transfer)(nil),         // 27: muster.link.Transfer
-	(*TransferDone)(nil),     // 28: muster.link.TransferDone
-	(*Handover)(nil),         // 29: muster.link.Handover
-	(*HandedUser)(nil),       // 30: muster.link.HandedUser
-	(*HandedSession)(nil),    // 31: muster.link.HandedSession
-	(*HandedPlace)(nil),      // 32: muster.link.HandedPlace
-	(*Claim)(nil),            // 33: muster.link.Claim
-	(*Rule)(nil),             // 34: muster.link.Rule
-	(*Grant)(nil),            // 35: muster.link.Grant
-	(*Audience)(nil),         // 36: muster.link.Audience
-	(*Relations)(nil),        // 37: muster.link.Relations
-	(*Kick)(nil),             // 38: muster.link.Kick
-	(*Revoke)(nil),           // 39: muster.link.Revoke
-	(*Interest)(nil),         // 40: muster.link.Interest
-	(*Query)(nil),            // 41: muster.link.Query
-	(*Device)(nil),           // 42: muster.link.Device
-	(*View)(nil),             // 43: muster.link.View
-	(*Row)(nil),              // 44: muster.link.Row
-	(*Views)(nil),            // 45: muster.link.Views
-	(*Change)(nil),           // 46: muster.link.Change
-	(*Remask)(nil),           // 47: muster.link.Remask
-	(*SelfView)(nil),         // 48: muster.link.SelfView
-	(*Resight)(nil),          // 49: muster.link.Resight
-	(*Typing)(nil),           // 50: muster.link.Typing
-	(*TypingOut)(nil),        // 51: muster.link.TypingOut
-	(*CloseConn)(nil),        // 52: muster.link.CloseConn
-	(*Announce)(nil),         // 53: muster.link.Announce
-	(*Watched)(nil),          // 54: muster.link.Watched
-	(*Seen)(nil),             // 55: muster.link.Seen
-	(*AnnounceAgain)(nil),    // 56: muster.link.AnnounceAgain
-	(*RoomCommand)(nil),      // 57: muster.link.RoomCommand
-	(*SessionGrace)(nil),     // 58: muster.link.SessionGrace
-	(*RoomEnter)(nil),        // 59: muster.link.RoomEnter
-	(*Occupant)(nil),         // 60: muster.link.Occupant
-	(*RoomReply)(nil),        // 61: muster.link.RoomReply
-	(*RoomChange)(nil),       // 62: muster.link.RoomChange
-	(*RoomSaid)(nil),         // 63: muster.link.RoomSaid
-	(*Follow)(nil),           // 64: muster.link.Follow
-	(*Following)(nil),        // 65: muster.link.Following
-	(*Admission)(nil),        // 66: muster.link.Admission
-	(*ListWanted)(nil),       // 67: muster.link.ListWanted
-	(*Listed)(nil),           // 68: muster.link.Listed
-	(*Listing)(nil),          // 69: muster.link.Listing
-	(*Find)(nil),             // 70: muster.link.Find
-	(*Quick)(nil),            // 71: muster.link.Quick
-	(*Found)(nil),            // 72: muster.link.Found
-	(*ChannelEvent)(nil),     // 73: muster.link.ChannelEvent
-	(*ChannelQuery)(nil),     // 74: muster.link.ChannelQuery
-	(*Channel)(nil),          // 75: muster.link.Channel
-	(*Ask)(nil),              // 76: muster.link.Ask
-	(*Relay)(nil),            // 77: muster.link.Relay
-	(*Post)(nil),             // 78: muster.link.Post
-	(*Census)(nil),           // 79: muster.link.Census
-	(*Counted)(nil),          // 80: muster.link.Counted
-	(*Bearer)(nil),           // 81: muster.link.Bearer
-	(*Erased)(nil),           // 82: muster.link.Erased
-	(*Settle)(nil),           // 83: muster.link.Settle
-	(*Vapid)(nil),            // 84: muster.link.Vapid
-	(*VapidKey)(nil),         // 85: muster.link.VapidKey
-	(*Viewers)(nil),          // 86: muster.link.Viewers
-	(*Consent)(nil),          // 87: muster.link.Consent
-	(*Party)(nil),            // 88: muster.link.Party
-	(*Companion)(nil),        // 89: muster.link.Companion
-	(*Naming)(nil),           // 90: muster.link.Naming
-	(*Sights)(nil),           // 91: muster.link.Sights
-	(*ContactsPage)(nil),     // 92: muster.link.ContactsPage
-	(*EventsPage)(nil),       // 93: muster.link.EventsPage
-	(*LettersPage)(nil),      // 94: muster.link.LettersPage
-	(*Event)(nil),            // 95: muster.link.Event
-	(*OnlinePage)(nil),       // 96: muster.link.OnlinePage
-	(*Explain)(nil),          // 97: muster.link.Explain
-	(*Answer)(nil),           // 98: muster.link.Answer
-	nil,                      // 99: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),     // 100: muster.v1.Command
-	(*wire.Reply)(nil),       // 101: muster.v1.Reply
-	(*wire.Push)(nil),        // 102: muster.v1.Push
-	(*wire.ListedLobby)(nil), // 103: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),   // 104: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),    // 105: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),   // 106: muster.v1.LobbyPage
+	(*Veto)(nil),             // 13: muster.link.Veto
+	(*Resender)(nil),         // 14: muster.link.Resender
+	(*Acted)(nil),            // 15: muster.link.Acted
+	(*ContactAct)(nil),       // 16: muster.link.ContactAct
+	(*Import)(nil),           // 17: muster.link.Import
+	(*ContactRow)(nil),       // 18: muster.link.ContactRow
+	(*ContactsChanged)(nil),  // 19: muster.link.ContactsChanged
+	(*Publish)(nil),          // 20: muster.link.Publish
+	(*Published)(nil),        // 21: muster.link.Published
+	(*NotifyWhen)(nil),       // 22: muster.link.NotifyWhen
+	(*DeviceSet)(nil),        // 23: muster.link.DeviceSet
+	(*OutboxAck)(nil),        // 24: muster.link.OutboxAck
+	(*DeviceAck)(nil),        // 25: muster.link.DeviceAck
+	(*OutboxBatch)(nil),      // 26: muster.link.OutboxBatch
+	(*OutboxGap)(nil),        // 27: muster.link.OutboxGap
+	(*OutboxEntry)(nil),      // 28: muster.link.OutboxEntry
+	(*Transfer)(nil),         // 29: muster.link.Transfer
+	(*TransferDone)(nil),     // 30: muster.link.TransferDone
+	(*Handover)(nil),         // 31: muster.link.Handover
+	(*HandedUser)(nil),       // 32: muster.link.HandedUser
+	(*HandedSession)(nil),    // 33: muster.link.HandedSession
+	(*HandedPlace)(nil),      // 34: muster.link.HandedPlace
+	(*Claim)(nil),            // 35: muster.link.Claim
+	(*Rule)(nil),             // 36: muster.link.Rule
+	(*Grant)(nil),            // 37: muster.link.Grant
+	(*Audience)(nil),         // 38: muster.link.Audience
+	(*Relations)(nil),        // 39: muster.link.Relations
+	(*Kick)(nil),             // 40: muster.link.Kick
+	(*Revoke)(nil),           // 41: muster.link.Revoke
+	(*Interest)(nil),         // 42: muster.link.Interest
+	(*Query)(nil),            // 43: muster.link.Query
+	(*Device)(nil),           // 44: muster.link.Device
+	(*View)(nil),             // 45: muster.link.View
+	(*Row)(nil),              // 46: muster.link.Row
+	(*Views)(nil),            // 47: muster.link.Views
+	(*Change)(nil),           // 48: muster.link.Change
+	(*Remask)(nil),           // 49: muster.link.Remask
+	(*SelfView)(nil),         // 50: muster.link.SelfView
+	(*Resight)(nil),          // 51: muster.link.Resight
+	(*Typing)(nil),           // 52: muster.link.Typing
+	(*TypingOut)(nil),        // 53: muster.link.TypingOut
+	(*CloseConn)(nil),        // 54: muster.link.CloseConn
+	(*Announce)(nil),         // 55: muster.link.Announce
+	(*Watched)(nil),          // 56: muster.link.Watched
+	(*Seen)(nil),             // 57: muster.link.Seen
+	(*AnnounceAgain)(nil),    // 58: muster.link.AnnounceAgain
+	(*RoomCommand)(nil),      // 59: muster.link.RoomCommand
+	(*SessionGrace)(nil),     // 60: muster.link.SessionGrace
+	(*RoomEnter)(nil),        // 61: muster.link.RoomEnter
+	(*Occupant)(nil),         // 62: muster.link.Occupant
+	(*RoomReply)(nil),        // 63: muster.link.RoomReply
+	(*RoomChange)(nil),       // 64: muster.link.RoomChange
+	(*RoomSaid)(nil),         // 65: muster.link.RoomSaid
+	(*Follow)(nil),           // 66: muster.link.Follow
+	(*Following)(nil),        // 67: muster.link.Following
+	(*Admission)(nil),        // 68: muster.link.Admission
+	(*ListWanted)(nil),       // 69: muster.link.ListWanted
+	(*Listed)(nil),           // 70: muster.link.Listed
+	(*Listing)(nil),          // 71: muster.link.Listing
+	(*Find)(nil),             // 72: muster.link.Find
+	(*Quick)(nil),            // 73: muster.link.Quick
+	(*Found)(nil),            // 74: muster.link.Found
+	(*ChannelEvent)(nil),     // 75: muster.link.ChannelEvent
+	(*ChannelQuery)(nil),     // 76: muster.link.ChannelQuery
+	(*Channel)(nil),          // 77: muster.link.Channel
+	(*Ask)(nil),              // 78: muster.link.Ask
+	(*Relay)(nil),            // 79: muster.link.Relay
+	(*Post)(nil),             // 80: muster.link.Post
+	(*Census)(nil),           // 81: muster.link.Census
+	(*Counted)(nil),          // 82: muster.link.Counted
+	(*Bearer)(nil),           // 83: muster.link.Bearer
+	(*Erased)(nil),           // 84: muster.link.Erased
+	(*Settle)(nil),           // 85: muster.link.Settle
+	(*Vapid)(nil),            // 86: muster.link.Vapid
+	(*VapidKey)(nil),         // 87: muster.link.VapidKey
+	(*Viewers)(nil),          // 88: muster.link.Viewers
+	(*Consent)(nil),          // 89: muster.link.Consent
+	(*Party)(nil),            // 90: muster.link.Party
+	(*Companion)(nil),        // 91: muster.link.Companion
+	(*Naming)(nil),           // 92: muster.link.Naming
+	(*Sights)(nil),           // 93: muster.link.Sights
+	(*ContactsPage)(nil),     // 94: muster.link.ContactsPage
+	(*EventsPage)(nil),       // 95: muster.link.EventsPage
+	(*LettersPage)(nil),      // 96: muster.link.LettersPage
+	(*Event)(nil),            // 97: muster.link.Event
+	(*OnlinePage)(nil),       // 98: muster.link.OnlinePage
+	(*Explain)(nil),          // 99: muster.link.Explain
+	(*Answer)(nil),           // 100: muster.link.Answer
+	nil,                      // 101: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),     // 102: muster.v1.Command
+	(*wire.Reply)(nil),       // 103: muster.v1.Reply
+	(*wire.Push)(nil),        // 104: muster.v1.Push
+	(*wire.ListedLobby)(nil), // 105: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),   // 106: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),    // 107: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),   // 108: muster.v1.LobbyPage
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -10777,152 +10952,156 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	9,   // 2: muster.link.Up.detach:type_name -> muster.link.Detach
 	10,  // 3: muster.link.Up.report:type_name -> muster.link.Report
 	12,  // 4: muster.link.Up.act:type_name -> muster.link.Act
-	40,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
-	50,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
-	41,  // 7: muster.link.Up.query:type_name -> muster.link.Query
-	53,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
-	57,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	76,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
-	22,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
-	27,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
-	28,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
-	29,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
-	64,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
-	68,  // 16: muster.link.Up.listed:type_name -> muster.link.Listed
-	67,  // 17: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
+	42,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
+	52,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
+	43,  // 7: muster.link.Up.query:type_name -> muster.link.Query
+	55,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
+	59,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
+	78,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
+	24,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
+	29,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
+	30,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
+	31,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
+	66,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
+	70,  // 16: muster.link.Up.listed:type_name -> muster.link.Listed
+	69,  // 17: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
 	4,   // 18: muster.link.Down.trace:type_name -> muster.link.Trace
 	8,   // 19: muster.link.Down.attached:type_name -> muster.link.Attached
-	13,  // 20: muster.link.Down.acted:type_name -> muster.link.Acted
-	45,  // 21: muster.link.Down.views:type_name -> muster.link.Views
-	46,  // 22: muster.link.Down.change:type_name -> muster.link.Change
-	47,  // 23: muster.link.Down.remask:type_name -> muster.link.Remask
-	48,  // 24: muster.link.Down.self:type_name -> muster.link.SelfView
-	51,  // 25: muster.link.Down.typing:type_name -> muster.link.TypingOut
-	52,  // 26: muster.link.Down.close:type_name -> muster.link.CloseConn
-	56,  // 27: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
-	61,  // 28: muster.link.Down.room:type_name -> muster.link.RoomReply
-	62,  // 29: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	98,  // 30: muster.link.Down.answer:type_name -> muster.link.Answer
-	24,  // 31: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
-	17,  // 32: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
-	49,  // 33: muster.link.Down.resight:type_name -> muster.link.Resight
-	63,  // 34: muster.link.Down.said:type_name -> muster.link.RoomSaid
-	65,  // 35: muster.link.Down.following:type_name -> muster.link.Following
-	66,  // 36: muster.link.Down.admission:type_name -> muster.link.Admission
-	73,  // 37: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	77,  // 38: muster.link.Down.relay:type_name -> muster.link.Relay
-	33,  // 39: muster.link.Attach.claims:type_name -> muster.link.Claim
+	15,  // 20: muster.link.Down.acted:type_name -> muster.link.Acted
+	47,  // 21: muster.link.Down.views:type_name -> muster.link.Views
+	48,  // 22: muster.link.Down.change:type_name -> muster.link.Change
+	49,  // 23: muster.link.Down.remask:type_name -> muster.link.Remask
+	50,  // 24: muster.link.Down.self:type_name -> muster.link.SelfView
+	53,  // 25: muster.link.Down.typing:type_name -> muster.link.TypingOut
+	54,  // 26: muster.link.Down.close:type_name -> muster.link.CloseConn
+	58,  // 27: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
+	63,  // 28: muster.link.Down.room:type_name -> muster.link.RoomReply
+	64,  // 29: muster.link.Down.room_change:type_name -> muster.link.RoomChange
+	100, // 30: muster.link.Down.answer:type_name -> muster.link.Answer
+	26,  // 31: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
+	19,  // 32: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
+	51,  // 33: muster.link.Down.resight:type_name -> muster.link.Resight
+	65,  // 34: muster.link.Down.said:type_name -> muster.link.RoomSaid
+	67,  // 35: muster.link.Down.following:type_name -> muster.link.Following
+	68,  // 36: muster.link.Down.admission:type_name -> muster.link.Admission
+	75,  // 37: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
+	79,  // 38: muster.link.Down.relay:type_name -> muster.link.Relay
+	35,  // 39: muster.link.Attach.claims:type_name -> muster.link.Claim
 	7,   // 40: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
 	0,   // 41: muster.link.Attached.code:type_name -> muster.link.Code
-	48,  // 42: muster.link.Attached.self:type_name -> muster.link.SelfView
-	24,  // 43: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	50,  // 42: muster.link.Attached.self:type_name -> muster.link.SelfView
+	26,  // 43: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
 	1,   // 44: muster.link.Detach.cause:type_name -> muster.link.Cause
 	11,  // 45: muster.link.Report.rows:type_name -> muster.link.Active
-	33,  // 46: muster.link.Act.claim:type_name -> muster.link.Claim
-	36,  // 47: muster.link.Act.audience:type_name -> muster.link.Audience
-	37,  // 48: muster.link.Act.relations:type_name -> muster.link.Relations
-	38,  // 49: muster.link.Act.kick:type_name -> muster.link.Kick
-	39,  // 50: muster.link.Act.revoke:type_name -> muster.link.Revoke
-	14,  // 51: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	18,  // 52: muster.link.Act.publish:type_name -> muster.link.Publish
-	20,  // 53: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	21,  // 54: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	15,  // 55: muster.link.Act.import:type_name -> muster.link.Import
-	100, // 56: muster.link.Act.command:type_name -> muster.v1.Command
-	23,  // 57: muster.link.Act.ack:type_name -> muster.link.DeviceAck
-	86,  // 58: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	89,  // 59: muster.link.Act.party:type_name -> muster.link.Companion
-	0,   // 60: muster.link.Acted.code:type_name -> muster.link.Code
-	19,  // 61: muster.link.Acted.published:type_name -> muster.link.Published
-	16,  // 62: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	101, // 63: muster.link.Acted.reply:type_name -> muster.v1.Reply
-	16,  // 64: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	16,  // 65: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	26,  // 66: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	25,  // 67: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	20,  // 68: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	18,  // 69: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 70: muster.link.TransferDone.code:type_name -> muster.link.Code
-	30,  // 71: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	32,  // 72: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	31,  // 73: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 74: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 75: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	57,  // 76: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	34,  // 77: muster.link.Audience.rules:type_name -> muster.link.Rule
-	35,  // 78: muster.link.Audience.grants:type_name -> muster.link.Grant
-	42,  // 79: muster.link.View.devices:type_name -> muster.link.Device
-	43,  // 80: muster.link.Row.view:type_name -> muster.link.View
-	44,  // 81: muster.link.Views.rows:type_name -> muster.link.Row
-	43,  // 82: muster.link.Change.views:type_name -> muster.link.View
-	43,  // 83: muster.link.Remask.views:type_name -> muster.link.View
-	43,  // 84: muster.link.SelfView.view:type_name -> muster.link.View
-	33,  // 85: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	36,  // 86: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	6,   // 87: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	54,  // 88: muster.link.Announce.watched:type_name -> muster.link.Watched
-	55,  // 89: muster.link.Announce.seen:type_name -> muster.link.Seen
-	57,  // 90: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	64,  // 91: muster.link.Announce.follows:type_name -> muster.link.Follow
-	59,  // 92: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 93: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	60,  // 94: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	58,  // 95: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	60,  // 96: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 97: muster.link.RoomReply.code:type_name -> muster.link.Code
-	60,  // 98: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	73,  // 99: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	60,  // 100: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	60,  // 101: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	60,  // 102: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	102, // 103: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	102, // 104: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
-	102, // 105: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 106: muster.link.Following.code:type_name -> muster.link.Code
-	69,  // 107: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	103, // 108: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	104, // 109: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	71,  // 110: muster.link.Find.quick:type_name -> muster.link.Quick
-	105, // 111: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	106, // 112: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	96,  // 113: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	97,  // 114: muster.link.Ask.explain:type_name -> muster.link.Explain
-	92,  // 115: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	93,  // 116: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	94,  // 117: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	91,  // 118: muster.link.Ask.sights:type_name -> muster.link.Sights
-	90,  // 119: muster.link.Ask.naming:type_name -> muster.link.Naming
-	87,  // 120: muster.link.Ask.consent:type_name -> muster.link.Consent
-	84,  // 121: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	74,  // 122: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	73,  // 123: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	82,  // 124: muster.link.Ask.erased:type_name -> muster.link.Erased
-	83,  // 125: muster.link.Ask.settle:type_name -> muster.link.Settle
-	70,  // 126: muster.link.Ask.find:type_name -> muster.link.Find
-	88,  // 127: muster.link.Ask.party:type_name -> muster.link.Party
-	77,  // 128: muster.link.Ask.relay:type_name -> muster.link.Relay
-	81,  // 129: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	79,  // 130: muster.link.Ask.census:type_name -> muster.link.Census
-	98,  // 131: muster.link.Relay.answer:type_name -> muster.link.Answer
-	78,  // 132: muster.link.Relay.post:type_name -> muster.link.Post
-	79,  // 133: muster.link.Relay.census:type_name -> muster.link.Census
-	0,   // 134: muster.link.Answer.code:type_name -> muster.link.Code
-	44,  // 135: muster.link.Answer.rows:type_name -> muster.link.Row
-	99,  // 136: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	16,  // 137: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	95,  // 138: muster.link.Answer.events:type_name -> muster.link.Event
-	86,  // 139: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	85,  // 140: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	72,  // 141: muster.link.Answer.found:type_name -> muster.link.Found
-	89,  // 142: muster.link.Answer.party:type_name -> muster.link.Companion
-	75,  // 143: muster.link.Answer.channels:type_name -> muster.link.Channel
-	48,  // 144: muster.link.Answer.self:type_name -> muster.link.SelfView
-	80,  // 145: muster.link.Answer.counted:type_name -> muster.link.Counted
-	146, // [146:146] is the sub-list for method output_type
-	146, // [146:146] is the sub-list for method input_type
-	146, // [146:146] is the sub-list for extension type_name
-	146, // [146:146] is the sub-list for extension extendee
-	0,   // [0:146] is the sub-list for field type_name
+	35,  // 46: muster.link.Act.claim:type_name -> muster.link.Claim
+	38,  // 47: muster.link.Act.audience:type_name -> muster.link.Audience
+	39,  // 48: muster.link.Act.relations:type_name -> muster.link.Relations
+	40,  // 49: muster.link.Act.kick:type_name -> muster.link.Kick
+	41,  // 50: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	16,  // 51: muster.link.Act.contact:type_name -> muster.link.ContactAct
+	20,  // 52: muster.link.Act.publish:type_name -> muster.link.Publish
+	22,  // 53: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	23,  // 54: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	17,  // 55: muster.link.Act.import:type_name -> muster.link.Import
+	102, // 56: muster.link.Act.command:type_name -> muster.v1.Command
+	25,  // 57: muster.link.Act.ack:type_name -> muster.link.DeviceAck
+	13,  // 58: muster.link.Act.veto:type_name -> muster.link.Veto
+	88,  // 59: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	91,  // 60: muster.link.Act.party:type_name -> muster.link.Companion
+	14,  // 61: muster.link.Act.resender:type_name -> muster.link.Resender
+	102, // 62: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 63: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 64: muster.link.Acted.code:type_name -> muster.link.Code
+	21,  // 65: muster.link.Acted.published:type_name -> muster.link.Published
+	18,  // 66: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	103, // 67: muster.link.Acted.reply:type_name -> muster.v1.Reply
+	18,  // 68: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	18,  // 69: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	28,  // 70: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	27,  // 71: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	22,  // 72: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	20,  // 73: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 74: muster.link.TransferDone.code:type_name -> muster.link.Code
+	32,  // 75: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	34,  // 76: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	33,  // 77: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 78: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 79: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	59,  // 80: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	36,  // 81: muster.link.Audience.rules:type_name -> muster.link.Rule
+	37,  // 82: muster.link.Audience.grants:type_name -> muster.link.Grant
+	44,  // 83: muster.link.View.devices:type_name -> muster.link.Device
+	45,  // 84: muster.link.Row.view:type_name -> muster.link.View
+	46,  // 85: muster.link.Views.rows:type_name -> muster.link.Row
+	45,  // 86: muster.link.Change.views:type_name -> muster.link.View
+	45,  // 87: muster.link.Remask.views:type_name -> muster.link.View
+	45,  // 88: muster.link.SelfView.view:type_name -> muster.link.View
+	35,  // 89: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	38,  // 90: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	6,   // 91: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	56,  // 92: muster.link.Announce.watched:type_name -> muster.link.Watched
+	57,  // 93: muster.link.Announce.seen:type_name -> muster.link.Seen
+	59,  // 94: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	66,  // 95: muster.link.Announce.follows:type_name -> muster.link.Follow
+	61,  // 96: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 97: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	62,  // 98: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	60,  // 99: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	62,  // 100: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 101: muster.link.RoomReply.code:type_name -> muster.link.Code
+	62,  // 102: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	75,  // 103: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	62,  // 104: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	62,  // 105: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	62,  // 106: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	104, // 107: muster.link.RoomSaid.push:type_name -> muster.v1.Push
+	104, // 108: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	104, // 109: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 110: muster.link.Following.code:type_name -> muster.link.Code
+	71,  // 111: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	105, // 112: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	106, // 113: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	73,  // 114: muster.link.Find.quick:type_name -> muster.link.Quick
+	107, // 115: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	108, // 116: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	98,  // 117: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	99,  // 118: muster.link.Ask.explain:type_name -> muster.link.Explain
+	94,  // 119: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	95,  // 120: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	96,  // 121: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	93,  // 122: muster.link.Ask.sights:type_name -> muster.link.Sights
+	92,  // 123: muster.link.Ask.naming:type_name -> muster.link.Naming
+	89,  // 124: muster.link.Ask.consent:type_name -> muster.link.Consent
+	86,  // 125: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	76,  // 126: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	75,  // 127: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	84,  // 128: muster.link.Ask.erased:type_name -> muster.link.Erased
+	85,  // 129: muster.link.Ask.settle:type_name -> muster.link.Settle
+	72,  // 130: muster.link.Ask.find:type_name -> muster.link.Find
+	90,  // 131: muster.link.Ask.party:type_name -> muster.link.Party
+	79,  // 132: muster.link.Ask.relay:type_name -> muster.link.Relay
+	83,  // 133: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	81,  // 134: muster.link.Ask.census:type_name -> muster.link.Census
+	100, // 135: muster.link.Relay.answer:type_name -> muster.link.Answer
+	80,  // 136: muster.link.Relay.post:type_name -> muster.link.Post
+	81,  // 137: muster.link.Relay.census:type_name -> muster.link.Census
+	0,   // 138: muster.link.Answer.code:type_name -> muster.link.Code
+	46,  // 139: muster.link.Answer.rows:type_name -> muster.link.Row
+	101, // 140: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	18,  // 141: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	97,  // 142: muster.link.Answer.events:type_name -> muster.link.Event
+	88,  // 143: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	87,  // 144: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	74,  // 145: muster.link.Answer.found:type_name -> muster.link.Found
+	91,  // 146: muster.link.Answer.party:type_name -> muster.link.Companion
+	77,  // 147: muster.link.Answer.channels:type_name -> muster.link.Channel
+	50,  // 148: muster.link.Answer.self:type_name -> muster.link.SelfView
+	82,  // 149: muster.link.Answer.counted:type_name -> muster.link.Counted
+	150, // [150:150] is the sub-list for method output_type
+	150, // [150:150] is the sub-list for method input_type
+	150, // [150:150] is the sub-list for extension type_name
+	150, // [150:150] is the sub-list for extension extendee
+	0,   // [0:150] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -10990,8 +11169,9 @@ func file_actors_link_link_proto_init() {
 		(*Act_Regraph)(nil),
 		(*Act_Command)(nil),
 		(*Act_Ack)(nil),
+		(*Act_Veto)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[25].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[27].OneofWrappers = []any{
 		(*Transfer_BlockedBy)(nil),
 		(*Transfer_Contact)(nil),
 		(*Transfer_NotifyWhen)(nil),
@@ -10999,20 +11179,20 @@ func file_actors_link_link_proto_init() {
 		(*Transfer_Erased)(nil),
 		(*Transfer_Told)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[55].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[57].OneofWrappers = []any{
 		(*RoomCommand_Enter)(nil),
 		(*RoomCommand_Leave)(nil),
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[68].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[70].OneofWrappers = []any{
 		(*Find_List)(nil),
 		(*Find_Quick)(nil),
 		(*Find_Code)(nil),
 		(*Find_Friend)(nil),
 		(*Find_Try)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[74].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[76].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -11038,7 +11218,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Census)(nil),
 		(*Ask_Pools)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[75].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[77].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -11049,7 +11229,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   98,
+			NumMessages:   100,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,6 +1,10 @@
 package presence
 
-import "unicode/utf8"
+import (
+	"unicode/utf8"
+
+	"muster/clients/wire"
+)
 
 // Details are what a user shows beside its state: claims say them, rows keep them, and a view has those of the winners.
 type Details struct {
@@ -17,7 +21,7 @@ type Status struct {
 // StatusJSON is a Status as events and the HTTP API have it.
 type StatusJSON struct {
 	Text  string `json:"text,omitempty" maxLength:"128" doc:"The status text."`
-	Emoji string `json:"emoji,omitempty" doc:"The status emoji. At most 32 bytes."`
+	Emoji string `json:"emoji,omitempty" doc:"The status emoji. At most 64 bytes."`
 }
 
 // Len is the length of all its text.
@@ -28,8 +32,8 @@ func (d *Details) wrong() string {
 	switch {
 	case utf8.RuneCountInString(d.Text) > 128 || !utf8.ValidString(d.Text):
 		return "text: must be at most 128 characters"
-	case len(d.Emoji) > 32 || !utf8.ValidString(d.Emoji):
-		return "emoji: must be at most 32 bytes"
+	case len(d.Emoji) > wire.MaxEmoji || !utf8.ValidString(d.Emoji):
+		return "emoji: must be at most 64 bytes"
 	case len(d.Activity) > 2048:
 		return "activity: must be at most 2 KiB"
 	}

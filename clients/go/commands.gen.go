@@ -20,7 +20,7 @@ func (c Commands) Status(ctx context.Context, m *wire.Status) (*wire.Empty, erro
 	return r.GetStatus(), err
 }
 
-// Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim.
+// Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim.
 func (c Commands) Claim(ctx context.Context, m *wire.Claim) (*wire.Empty, error) {
 	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Claim{Claim: m}})
 	return r.GetClaim(), err

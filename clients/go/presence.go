@@ -123,7 +123,7 @@ type Session struct {
 type Status struct {
 	State State         // Away, DND, Invisible, or Online to clear the status
 	Text  string        // at most 128 characters
-	Emoji string        // at most 32 bytes
+	Emoji string        // at most 64 bytes
 	TTL   time.Duration // 10 s to 30 days; 0: until changed
 }
 

@@ -41,7 +41,7 @@ const (
 	// MaxHistories is the most rooms in one histories.
 	MaxHistories = 50
 	// MaxReactionKey is the most bytes of the key of a reaction.
-	MaxReactionKey = 32
+	MaxReactionKey = MaxEmoji
 	// MaxGrown is the most bytes of the text of a message that grows.
 	MaxGrown = 64 << 10
 	// MaxMembersPage is the most members in one reply to room.members.
@@ -57,8 +57,8 @@ const (
 	MaxID = 128
 	// MaxText is the most characters of a status text.
 	MaxText = 128
-	// MaxEmoji is the most bytes of a status emoji.
-	MaxEmoji = 32
+	// MaxEmoji is the most bytes of a status emoji. The longest standard sequences have 35.
+	MaxEmoji = 64
 	// MaxClaimID is the most bytes of a claim's id.
 	MaxClaimID = 64
 	// MaxActivity is the most bytes of a claim's activity.

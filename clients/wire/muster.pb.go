@@ -4007,12 +4007,12 @@ type Status struct {
 	State string `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
 	// The status text. At most 128 characters.
 	Text string `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
-	// The status emoji. At most 32 bytes.
+	// The status emoji. At most 64 bytes.
 	Emoji string `protobuf:"bytes,3,opt,name=emoji,proto3" json:"emoji,omitempty"`
 	// How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until
 	// it is changed. Not allowed with `invisible`.
 	TtlMs uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4083,9 +4083,9 @@ func (x *Status) GetClientId() string {
 	return ""
 }
 
-// Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The
-// state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to
-// the newest claim.
+// Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can
+// always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority
+// claim that sets them. Ties go to the newest claim.
 type Claim struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Your name for the claim, 1 to 64 bytes. Setting a claim with the same ID replaces it.
@@ -4098,7 +4098,7 @@ type Claim struct {
 	State string `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	// The status text. At most 128 characters.
 	Text string `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
-	// The status emoji. At most 32 bytes.
+	// The status emoji. At most 64 bytes.
 	Emoji string `protobuf:"bytes,5,opt,name=emoji,proto3" json:"emoji,omitempty"`
 	// Any JSON value that describes what the user is doing. At most 2 KiB.
 	Activity string `protobuf:"bytes,6,opt,name=activity,proto3" json:"activity,omitempty"`
@@ -4107,7 +4107,7 @@ type Claim struct {
 	// How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time
 	// limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes.
 	TtlMs uint64 `protobuf:"varint,8,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,9,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4211,7 +4211,7 @@ type ClaimEnd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ID of the claim to remove.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7924,7 +7924,7 @@ type QueueCommit struct {
 	Tickets []*TicketPick `protobuf:"bytes,3,rep,name=tickets,proto3" json:"tickets,omitempty"`
 	// The region of the match, if any. It must be one of the pool's regions.
 	Region string `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's.
 	Room          string `protobuf:"bytes,6,opt,name=room,proto3" json:"room,omitempty"`
@@ -8121,7 +8121,7 @@ type QueueRelease struct {
 	Pool string `protobuf:"bytes,1,opt,name=pool,proto3" json:"pool,omitempty"`
 	// The lease ID that `queue.claim` returned.
 	Claim uint64 `protobuf:"varint,2,opt,name=claim,proto3" json:"claim,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8187,8 +8187,8 @@ type RoomJoin struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
 	// copy of it arrives late.
 	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
-	// For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A
-	// reserved seat keeps its type.
+	// For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user
+	// who already has a seat, a reservation or an invite with a type keeps that type.
 	Type string `protobuf:"bytes,20,opt,name=type,proto3" json:"type,omitempty"`
 	// The client's game build. If the lobby requires a different build, the request fails with `WRONG_BUILD`.
 	Build string `protobuf:"bytes,21,opt,name=build,proto3" json:"build,omitempty"`
@@ -9331,7 +9331,7 @@ type LobbyOwner struct {
 	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
 	Term uint64 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
-	// The member who becomes the owner. If absent, the request sets `successors` instead.
+	// The member who becomes the owner. If absent, the request only sets `successors`.
 	User string `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`
 	// The members who take over when the owner leaves, in order of preference. At most 64. Replaces the previous list.
 	Successors    []string `protobuf:"bytes,5,rep,name=successors,proto3" json:"successors,omitempty"`
@@ -9422,7 +9422,7 @@ type LobbyServer struct {
 	Data string `protobuf:"bytes,5,opt,name=data,proto3" json:"data,omitempty"`
 	// The number of additional players who may join the game from now on.
 	Backfill *uint32 `protobuf:"varint,6,opt,name=backfill,proto3,oneof" json:"backfill,omitempty"`
-	// If true, end the game. The lobby returns to the phase `open`.
+	// If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`.
 	End           bool `protobuf:"varint,7,opt,name=end,proto3" json:"end,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9756,7 +9756,7 @@ type RoomEnd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The room ID.
 	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10354,7 +10354,7 @@ type Delete struct {
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
 	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10425,7 +10425,8 @@ type React struct {
 	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	// The offset of the message to react to.
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
-	// The reaction, for example an emoji: 1 to 32 bytes. A message can have up to 50 different keys.
+	// The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that differ
+	// only in U+FE0F are the same reaction, and the reply has the form that the message already uses.
 	Key string `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
 	// If true, remove the reaction instead.
 	End bool `protobuf:"varint,4,opt,name=end,proto3" json:"end,omitempty"`
@@ -11109,7 +11110,7 @@ type Append struct {
 	End bool `protobuf:"varint,5,opt,name=end,proto3" json:"end,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
 	User string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,7,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -11971,7 +11972,7 @@ type Read struct {
 	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
 	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
 	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -290,7 +290,7 @@ func TestBadRequests(t *testing.T) {
 		{"GET", "/v1/users/" + strings.Repeat("a", 129), "", 400, wire.CodeBadRequest},
 		{"POST", "/v1/users/alice/status", `{"state":"sleepy"}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/users/alice/status", `{"state":"dnd","text":"` + strings.Repeat("é", 129) + `"}`, 400, wire.CodeBadRequest},
-		{"POST", "/v1/users/alice/status", `{"state":"dnd","emoji":"` + strings.Repeat("é", 17) + `"}`, 400, wire.CodeBadRequest},
+		{"POST", "/v1/users/alice/status", `{"state":"dnd","emoji":"` + strings.Repeat("é", 33) + `"}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/users/alice/status", `{"state":"dnd","ttl_ms":-1}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/users/alice/status", `{"state":"dnd","ttl_ms":9999}`, 400, wire.CodeBadRequest},
 		{"POST", "/v1/users/alice/claims", `{"id":"a","ttl_ms":1}`, 400, wire.CodeBadRequest},

@@ -271,7 +271,7 @@ func (a *API) addCommandRoutes() {
 	}, func(ctx context.Context, in *struct {
 		RoomPath
 		OffsetPath
-		ClientId string `query:"client_id" doc:"An optional idempotency key. Muster does not record it, because this command is idempotent by itself."`
+		ClientId string `query:"client_id" doc:"An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection."`
 	}) (reply[wire.SendReply, *wire.SendReply], error) {
 		m := new(wire.Delete)
 		m.Room = in.Room

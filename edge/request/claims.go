@@ -41,7 +41,7 @@ func checkStatus(_ Caller, m *wire.Status) *Fault {
 	case badText(m.Text):
 		return Bad("status.text: must be at most 128 characters")
 	case len(m.Emoji) > wire.MaxEmoji:
-		return Bad("status.emoji: must be at most 32 bytes")
+		return Bad("status.emoji: must be at most %d bytes", wire.MaxEmoji)
 	case !goodTTL(m.TtlMs):
 		return Bad("status.ttl_ms: " + wantTTL)
 	}
@@ -90,7 +90,7 @@ func checkClaim(from Caller, m *wire.Claim) *Fault {
 	case badText(m.Text):
 		return Bad("claim.text: must be at most 128 characters")
 	case len(m.Emoji) > wire.MaxEmoji:
-		return Bad("claim.emoji: must be at most 32 bytes")
+		return Bad("claim.emoji: must be at most %d bytes", wire.MaxEmoji)
 	case len(m.Activity) > wire.MaxActivity:
 		return Bad("claim.activity: must be at most 2 KiB")
 	case m.Priority != nil && *m.Priority > 100:

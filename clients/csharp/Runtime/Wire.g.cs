@@ -869,11 +869,11 @@ namespace Muster {
 		public string State = "";
 		/// <summary>The status text. At most 128 characters.</summary>
 		public string Text = "";
-		/// <summary>The status emoji. At most 32 bytes.</summary>
+		/// <summary>The status emoji. At most 64 bytes.</summary>
 		public string Emoji = "";
 		/// <summary>How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`.</summary>
 		public ulong TtlMs;
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "status";
@@ -897,7 +897,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim.</summary>
+	/// <summary>Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim.</summary>
 	public sealed class Claim : Request<Empty> {
 		/// <summary>Your name for the claim, 1 to 64 bytes. Setting a claim with the same ID replaces it.</summary>
 		public string Id = "";
@@ -907,7 +907,7 @@ namespace Muster {
 		public string State = "";
 		/// <summary>The status text. At most 128 characters.</summary>
 		public string Text = "";
-		/// <summary>The status emoji. At most 32 bytes.</summary>
+		/// <summary>The status emoji. At most 64 bytes.</summary>
 		public string Emoji = "";
 		/// <summary>Any JSON value that describes what the user is doing. At most 2 KiB.</summary>
 		public JsonValue Activity = JsonValue.Null;
@@ -915,7 +915,7 @@ namespace Muster {
 		public uint? Priority;
 		/// <summary>How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes.</summary>
 		public ulong TtlMs;
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "claim";
@@ -951,7 +951,7 @@ namespace Muster {
 	public sealed class ClaimEnd : Request<Empty> {
 		/// <summary>The ID of the claim to remove.</summary>
 		public string Id = "";
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "claim.end";
@@ -2396,7 +2396,7 @@ namespace Muster {
 		public List<TicketPick> Tickets = new List<TicketPick>();
 		/// <summary>The region of the match, if any. It must be one of the pool's regions.</summary>
 		public string Region = "";
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 		/// <summary>The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's.</summary>
 		public string Room = "";
@@ -2468,7 +2468,7 @@ namespace Muster {
 		public string Pool = "";
 		/// <summary>The lease ID that `queue.claim` returned.</summary>
 		public ulong Claim;
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "queue.release";
@@ -2494,7 +2494,7 @@ namespace Muster {
 		public string Room = "";
 		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
 		public string ClientId = "";
-		/// <summary>For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A reserved seat keeps its type.</summary>
+		/// <summary>For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user who already has a seat, a reservation or an invite with a type keeps that type.</summary>
 		public string Type = "";
 		/// <summary>The client's game build. If the lobby requires a different build, the request fails with `WRONG_BUILD`.</summary>
 		public string Build = "";
@@ -2940,7 +2940,7 @@ namespace Muster {
 		public string ClientId = "";
 		/// <summary>If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.</summary>
 		public ulong Term;
-		/// <summary>The member who becomes the owner. If absent, the request sets `successors` instead.</summary>
+		/// <summary>The member who becomes the owner. If absent, the request only sets `successors`.</summary>
 		public string User = "";
 		/// <summary>The members who take over when the owner leaves, in order of preference. At most 64. Replaces the previous list.</summary>
 		public List<string> Successors = new List<string>();
@@ -2980,7 +2980,7 @@ namespace Muster {
 		public JsonValue Data = JsonValue.Null;
 		/// <summary>The number of additional players who may join the game from now on.</summary>
 		public uint? Backfill;
-		/// <summary>If true, end the game. The lobby returns to the phase `open`.</summary>
+		/// <summary>If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`.</summary>
 		public bool End;
 
 		internal override string Method => "lobby.server";
@@ -3107,7 +3107,7 @@ namespace Muster {
 	public sealed class RoomEnd : Request<Empty> {
 		/// <summary>The room ID.</summary>
 		public string Room = "";
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "room.end";
@@ -3344,7 +3344,7 @@ namespace Muster {
 		public ulong Offset;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "delete";
@@ -3372,7 +3372,7 @@ namespace Muster {
 		public string Room = "";
 		/// <summary>The offset of the message to react to.</summary>
 		public ulong Offset;
-		/// <summary>The reaction, for example an emoji: 1 to 32 bytes. A message can have up to 50 different keys.</summary>
+		/// <summary>The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that differ only in U+FE0F are the same reaction, and the reply has the form that the message already uses.</summary>
 		public string Key = "";
 		/// <summary>If true, remove the reaction instead.</summary>
 		public bool End;
@@ -3637,7 +3637,7 @@ namespace Muster {
 		public bool End;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "append";
@@ -3962,7 +3962,7 @@ namespace Muster {
 		public ulong Offset;
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
-		/// <summary>An optional idempotency key. Muster does not record it, because this command is idempotent by itself.</summary>
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "read";

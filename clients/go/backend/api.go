@@ -1028,7 +1028,8 @@ type AppendRequest struct {
 	// The position of the chunk in the text, in UTF-8 bytes. Bytes that are already stored are skipped, so you can
 	// safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
 	At int64 `json:"at,omitzero"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+	// rejection.
 	ClientID string `json:"client_id,omitzero"`
 	// If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk.
 	End bool `json:"end,omitzero"`
@@ -1091,7 +1092,8 @@ type ClusterRequest struct {
 type CommitMatchRequest struct {
 	// The lease ID that `queue.claim` returned.
 	Claim int64 `json:"claim"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+	// rejection.
 	ClientID string `json:"client_id,omitzero"`
 	// The region of the match, if any. It must be one of the pool's regions.
 	Region string `json:"region,omitzero"`
@@ -1472,7 +1474,7 @@ type FindLobbyRequest struct {
 	// such a seat causes the error `ELSEWHERE`.
 	Switch bool `json:"switch,omitzero"`
 	// For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose.
-	// A reserved seat keeps its type.
+	// A user who already has a seat, a reservation or an invite with a type keeps that type.
 	Type string `json:"type,omitzero"`
 	// If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's
 	// position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves
@@ -1671,7 +1673,7 @@ type JoinRoomRequest struct {
 	// such a seat causes the error `ELSEWHERE`.
 	Switch bool `json:"switch,omitzero"`
 	// For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose.
-	// A reserved seat keeps its type.
+	// A user who already has a seat, a reservation or an invite with a type keeps that type.
 	Type string `json:"type,omitzero"`
 	// If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's
 	// position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves
@@ -1865,7 +1867,7 @@ type LobbyOwnerRequest struct {
 	Successors []string `json:"successors,omitzero"`
 	// If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
 	Term int64 `json:"term,omitzero"`
-	// The member who becomes the owner. If absent, the request sets `successors` instead.
+	// The member who becomes the owner. If absent, the request only sets `successors`.
 	User string `json:"user,omitzero"`
 }
 
@@ -1901,7 +1903,8 @@ type LobbyServerRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// A JSON object for the players, which replaces the previous one. At most 4 KiB.
 	Data any `json:"data,omitzero"`
-	// If true, end the game. The lobby returns to the phase `open`.
+	// If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or
+	// `backfill`.
 	End bool `json:"end,omitzero"`
 	// If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
 	Launch string `json:"launch,omitzero"`
@@ -2250,7 +2253,7 @@ type Presence struct {
 	Activity json.RawMessage `json:"activity,omitzero"`
 	// The most available state for each device class, with the most recently active class first.
 	Devices map[string]string `json:"devices,omitzero"`
-	// The status emoji. At most 32 bytes.
+	// The status emoji. At most 64 bytes.
 	Emoji string `json:"emoji,omitzero"`
 	// Why this user could not be looked up.
 	Error *Error `json:"error,omitzero"`
@@ -2384,7 +2387,8 @@ type ReactRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// If true, remove the reaction instead.
 	End bool `json:"end,omitzero"`
-	// The reaction, for example an emoji: 1 to 32 bytes. A message can have up to 50 different keys.
+	// The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that
+	// differ only in U+FE0F are the same reaction, and the reply has the form that the message already uses.
 	Key string `json:"key"`
 }
 
@@ -2411,7 +2415,8 @@ type Reaction struct {
 
 // ReadRequest holds the parameters of Read.
 type ReadRequest struct {
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+	// rejection.
 	ClientID string `json:"client_id,omitzero"`
 	// The offset of the last entry that the user has seen.
 	Offset int64 `json:"offset"`
@@ -2429,7 +2434,8 @@ type ReceiptsReply struct {
 type ReleaseTicketsRequest struct {
 	// The lease ID that `queue.claim` returned.
 	Claim int64 `json:"claim"`
-	// An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+	// rejection.
 	ClientID string `json:"client_id,omitzero"`
 }
 
@@ -3024,7 +3030,7 @@ type SetClaimRequest struct {
 	Activity any `json:"activity,omitzero"`
 	// An optional idempotency key: a UUIDv7 or ULID.
 	ClientID string `json:"client_id,omitzero"`
-	// The status emoji. At most 32 bytes.
+	// The status emoji. At most 64 bytes.
 	Emoji string `json:"emoji,omitzero"`
 	// Your name for the claim. Setting a claim with the same ID replaces it.
 	ID string `json:"id"`
@@ -3071,7 +3077,7 @@ type SetRoomRequest struct {
 type SetStatusRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID.
 	ClientID string `json:"client_id,omitzero"`
-	// The status emoji. At most 32 bytes.
+	// The status emoji. At most 64 bytes.
 	Emoji string `json:"emoji,omitzero"`
 	// The state to show. online clears the manual state but keeps any text and emoji that you send. Optional if
 	// you set text or emoji. Aliases: idle, xa and unavailable mean away, busy means dnd, and chat means online.
@@ -3235,7 +3241,7 @@ type User struct {
 	Activity json.RawMessage `json:"activity,omitzero"`
 	// The most available state for each device class, with the most recently active class first.
 	Devices map[string]string `json:"devices,omitzero"`
-	// The status emoji. At most 32 bytes.
+	// The status emoji. At most 64 bytes.
 	Emoji string `json:"emoji,omitzero"`
 	// Why this user could not be looked up.
 	Error *Error `json:"error,omitzero"`

@@ -509,7 +509,7 @@ interface Commands {
     status(params: wire.Status, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
-    /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
+    /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
     claim(params: wire.Claim, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
@@ -1334,14 +1334,14 @@ export interface Status {
     state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
     /** The status text. At most 128 characters. */
     text?: string;
-    /** The status emoji. At most 32 bytes. */
+    /** The status emoji. At most 64 bytes. */
     emoji?: string;
     /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
     ttl_ms?: number;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
-/** Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
+/** Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
 export interface Claim {
     /** Your name for the claim, 1 to 64 bytes. Setting a claim with the same ID replaces it. */
     id: string;
@@ -1351,7 +1351,7 @@ export interface Claim {
     state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
     /** The status text. At most 128 characters. */
     text?: string;
-    /** The status emoji. At most 32 bytes. */
+    /** The status emoji. At most 64 bytes. */
     emoji?: string;
     /** Any JSON value that describes what the user is doing. At most 2 KiB. */
     activity?: unknown;
@@ -1359,14 +1359,14 @@ export interface Claim {
     priority?: number;
     /** How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes. */
     ttl_ms?: number;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
 /** ClaimEnd removes a status claim. The claim with the next highest priority takes effect. */
 export interface ClaimEnd {
     /** The ID of the claim to remove. */
     id: string;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
 /** Activity reports user input, which keeps the device from becoming away. */
@@ -1957,7 +1957,7 @@ export interface QueueCommit {
     tickets: TicketPick[];
     /** The region of the match, if any. It must be one of the pool's regions. */
     region?: string;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
     /** The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's. */
     room?: string;
@@ -1982,7 +1982,7 @@ export interface QueueRelease {
     pool: string;
     /** The lease ID that `queue.claim` returned. */
     claim: number;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
 /** RoomJoin makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
@@ -1991,7 +1991,7 @@ export interface RoomJoin {
     room?: string;
     /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
     client_id?: string;
-    /** For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A reserved seat keeps its type. */
+    /** For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user who already has a seat, a reservation or an invite with a type keeps that type. */
     type?: string;
     /** The client's game build. If the lobby requires a different build, the request fails with `WRONG_BUILD`. */
     build?: string;
@@ -2172,7 +2172,7 @@ export interface LobbyOwner {
     client_id?: string;
     /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
     term?: number;
-    /** The member who becomes the owner. If absent, the request sets `successors` instead. */
+    /** The member who becomes the owner. If absent, the request only sets `successors`. */
     user?: string;
     /** The members who take over when the owner leaves, in order of preference. At most 64. Replaces the previous list. */
     successors?: string[];
@@ -2191,7 +2191,7 @@ export interface LobbyServer {
     data?: unknown;
     /** The number of additional players who may join the game from now on. */
     backfill?: number;
-    /** If true, end the game. The lobby returns to the phase `open`. */
+    /** If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`. */
     end?: boolean;
 }
 /** LobbyToken returns the join token that a member presents to the game server. It is available while the lobby is in the phase `in_game`. */
@@ -2235,7 +2235,7 @@ export interface RoomMute {
 export interface RoomEnd {
     /** The room ID. */
     room: string;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
 /** RoomMembers returns one page of a room's members, sorted by user ID. */
@@ -2332,7 +2332,7 @@ export interface Delete {
     offset: number;
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
 /** React adds the user's reaction to a message, or removes it. A member can react once with each key. */
@@ -2341,7 +2341,7 @@ export interface React {
     room?: string;
     /** The offset of the message to react to. */
     offset: number;
-    /** The reaction, for example an emoji: 1 to 32 bytes. A message can have up to 50 different keys. */
+    /** The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that differ only in U+FE0F are the same reaction, and the reply has the form that the message already uses. */
     key: string;
     /** If true, remove the reaction instead. */
     end?: boolean;
@@ -2445,7 +2445,7 @@ export interface Append {
     end?: boolean;
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
 /** AppendReply confirms that a chunk of a streamed message is stored. */
@@ -2567,7 +2567,7 @@ export interface Read {
     offset: number;
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
 /** Conversations lists the persistent rooms that the user is a member of, most recently active first. */

@@ -459,7 +459,10 @@ export interface AppendRequest {
      * safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
      */
     at?: number;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /**
+     * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+     * rejection.
+     */
     client_id?: string;
     /** If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk. */
     end?: boolean;
@@ -520,7 +523,10 @@ export interface ClusterRequest {
 export interface CommitMatchRequest {
     /** The lease ID that `queue.claim` returned. */
     claim: number;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /**
+     * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+     * rejection.
+     */
     client_id?: string;
     /** The region of the match, if any. It must be one of the pool's regions. */
     region?: string;
@@ -929,7 +935,7 @@ export interface FindLobbyRequest {
     switch?: boolean;
     /**
      * For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose.
-     * A reserved seat keeps its type.
+     * A user who already has a seat, a reservation or an invite with a type keeps that type.
      */
     type?: string;
     /**
@@ -1152,7 +1158,7 @@ export interface JoinRoomRequest {
     switch?: boolean;
     /**
      * For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose.
-     * A reserved seat keeps its type.
+     * A user who already has a seat, a reservation or an invite with a type keeps that type.
      */
     type?: string;
     /**
@@ -1365,7 +1371,7 @@ export interface LobbyOwnerRequest {
     successors?: string[];
     /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
     term?: number;
-    /** The member who becomes the owner. If absent, the request sets `successors` instead. */
+    /** The member who becomes the owner. If absent, the request only sets `successors`. */
     user?: string;
 }
 /** LobbyPage is one page of a lobby list. */
@@ -1402,7 +1408,10 @@ export interface LobbyServerRequest {
     client_id?: string;
     /** A JSON object for the players, which replaces the previous one. At most 4 KiB. */
     data?: unknown;
-    /** If true, end the game. The lobby returns to the phase `open`. */
+    /**
+     * If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or
+     * `backfill`.
+     */
     end?: boolean;
     /** If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID. */
     launch?: string;
@@ -1774,7 +1783,7 @@ export interface Presence {
     activity?: unknown;
     /** The most available state for each device class, with the most recently active class first. */
     devices?: Record<string, "online" | "away" | "dnd" | "offline">;
-    /** The status emoji. At most 32 bytes. */
+    /** The status emoji. At most 64 bytes. */
     emoji?: string;
     /** Why this user could not be looked up. */
     error?: Refusal;
@@ -1908,7 +1917,10 @@ export interface ReactRequest {
     client_id?: string;
     /** If true, remove the reaction instead. */
     end?: boolean;
-    /** The reaction, for example an emoji: 1 to 32 bytes. A message can have up to 50 different keys. */
+    /**
+     * The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that
+     * differ only in U+FE0F are the same reaction, and the reply has the form that the message already uses.
+     */
     key: string;
 }
 /** Reacted lists all reactions to one message. */
@@ -1934,7 +1946,10 @@ export interface Reaction {
 }
 /** ReadRequest holds the parameters of Read. */
 export interface ReadRequest {
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /**
+     * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+     * rejection.
+     */
     client_id?: string;
     /** The offset of the last entry that the user has seen. */
     offset: number;
@@ -1950,7 +1965,10 @@ export interface ReceiptsReply {
 export interface ReleaseTicketsRequest {
     /** The lease ID that `queue.claim` returned. */
     claim: number;
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+    /**
+     * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+     * rejection.
+     */
     client_id?: string;
 }
 /** RoomState is the state of a persistent room, as the requesting user may see it. */
@@ -2616,7 +2634,7 @@ export interface SetClaimRequest {
     activity?: unknown;
     /** An optional idempotency key: a UUIDv7 or ULID. */
     client_id?: string;
-    /** The status emoji. At most 32 bytes. */
+    /** The status emoji. At most 64 bytes. */
     emoji?: string;
     /** Your name for the claim. Setting a claim with the same ID replaces it. */
     id: string;
@@ -2667,7 +2685,7 @@ export interface SetRoomRequest {
 export interface SetStatusRequest {
     /** An optional idempotency key: a UUIDv7 or ULID. */
     client_id?: string;
-    /** The status emoji. At most 32 bytes. */
+    /** The status emoji. At most 64 bytes. */
     emoji?: string;
     /**
      * The state to show. online clears the manual state but keeps any text and emoji that you send. Optional if
@@ -2840,7 +2858,7 @@ export interface User {
     activity?: unknown;
     /** The most available state for each device class, with the most recently active class first. */
     devices?: Record<string, "online" | "away" | "dnd" | "offline">;
-    /** The status emoji. At most 32 bytes. */
+    /** The status emoji. At most 64 bytes. */
     emoji?: string;
     /** Why this user could not be looked up. */
     error?: Refusal;

@@ -7,7 +7,7 @@ export interface Commands {
   ping(params?: wire.Ping, options?: { signal?: AbortSignal }): Promise<wire.PingReply>;
   /** Sets or clears the user's manual status, which is the claim with the source `manual`. */
   status(params: wire.Status, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
-  /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
+  /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
   claim(params: wire.Claim, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Removes a status claim. The claim with the next highest priority takes effect. */
   claimEnd(params: wire.ClaimEnd, options?: { signal?: AbortSignal }): Promise<wire.Empty>;

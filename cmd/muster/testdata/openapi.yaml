@@ -136,7 +136,7 @@ components:
           description: "An optional idempotency key: a UUIDv7 or ULID."
           type: string
         emoji:
-          description: The status emoji. At most 32 bytes.
+          description: The status emoji. At most 64 bytes.
           type: string
         id:
           description: Your name for the claim. Setting a claim with the same ID replaces it.
@@ -1035,7 +1035,7 @@ components:
           description: The most available state for each device class, with the most recently active class first.
           type: object
         emoji:
-          description: The status emoji. At most 32 bytes.
+          description: The status emoji. At most 64 bytes.
           type: string
         error:
           $ref: "#/components/schemas/Error"
@@ -1611,7 +1611,7 @@ components:
           description: "An optional idempotency key: a UUIDv7 or ULID."
           type: string
         emoji:
-          description: The status emoji. At most 32 bytes.
+          description: The status emoji. At most 64 bytes.
           type: string
         state:
           description: "The state to show. online clears the manual state but keeps any text and emoji that you send. Optional if you set text or emoji. Aliases: idle, xa and unavailable mean away, busy means dnd, and chat means online."
@@ -1733,7 +1733,7 @@ components:
           description: The most available state for each device class, with the most recently active class first.
           type: object
         emoji:
-          description: The status emoji. At most 32 bytes.
+          description: The status emoji. At most 64 bytes.
           type: string
         error:
           $ref: "#/components/schemas/Error"
@@ -4138,7 +4138,7 @@ paths:
                   description: If true, give up the user's other seat in the lobby's exclusive group once the new seat is taken. Otherwise such a seat causes the error `ELSEWHERE`.
                   type: boolean
                 type:
-                  description: For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A reserved seat keeps its type.
+                  description: For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user who already has a seat, a reservation or an invite with a type keeps that type.
                   type: string
                 wait:
                   description: If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`.
@@ -4310,7 +4310,7 @@ paths:
                   description: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
                   type: integer
                 user:
-                  description: The member who becomes the owner. If absent, the request sets `successors` instead.
+                  description: The member who becomes the owner. If absent, the request only sets `successors`.
                   type: string
               type: object
         required: true
@@ -4460,7 +4460,7 @@ paths:
                 data:
                   description: A JSON object for the players, which replaces the previous one. At most 4 KiB.
                 end:
-                  description: If true, end the game. The lobby returns to the phase `open`.
+                  description: If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`.
                   type: boolean
                 launch:
                   description: If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
@@ -5098,7 +5098,7 @@ paths:
                   description: The lease ID that `queue.claim` returned.
                   type: integer
                 client_id:
-                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  description: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
                   type: string
                 region:
                   description: The region of the match, if any. It must be one of the pool's regions.
@@ -5188,7 +5188,7 @@ paths:
                   description: The lease ID that `queue.claim` returned.
                   type: integer
                 client_id:
-                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  description: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
                   type: string
               required:
                 - claim
@@ -6740,7 +6740,7 @@ paths:
                   description: If true, give up the user's other seat in the lobby's exclusive group once the new seat is taken. Otherwise such a seat causes the error `ELSEWHERE`.
                   type: boolean
                 type:
-                  description: For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A reserved seat keeps its type.
+                  description: For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user who already has a seat, a reservation or an invite with a type keeps that type.
                   type: string
                 wait:
                   description: If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`.
@@ -7481,12 +7481,12 @@ paths:
             format: int64
             minimum: 1
             type: integer
-        - description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+        - description: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
           explode: false
           in: query
           name: client_id
           schema:
-            description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+            description: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
             type: string
       responses:
         "200":
@@ -7646,7 +7646,7 @@ paths:
                   description: The position of the chunk in the text, in UTF-8 bytes. Bytes that are already stored are skipped, so you can safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
                   type: integer
                 client_id:
-                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  description: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
                   type: string
                 end:
                   description: If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk.
@@ -7881,7 +7881,7 @@ paths:
                   description: If true, remove the reaction instead.
                   type: boolean
                 key:
-                  description: "The reaction, for example an emoji: 1 to 32 bytes. A message can have up to 50 different keys."
+                  description: "The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that differ only in U+FE0F are the same reaction, and the reply has the form that the message already uses."
                   type: string
               required:
                 - key
@@ -8142,7 +8142,7 @@ paths:
               description: Read marks a room as read up to an offset, on all of the user's devices. The read position never moves backward.
               properties:
                 client_id:
-                  description: An optional idempotency key. Muster does not record it, because this command is idempotent by itself.
+                  description: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
                   type: string
                 offset:
                   description: The offset of the last entry that the user has seen.

@@ -750,7 +750,10 @@ export interface AppendRequest {
    * safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`.
    */
   at?: number;
-  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  /**
+   * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+   * rejection.
+   */
   client_id?: string;
   /** If true, this is the last chunk. Otherwise the stream ends 60 seconds after its most recent chunk. */
   end?: boolean;
@@ -817,7 +820,10 @@ export interface ClusterRequest {
 export interface CommitMatchRequest {
   /** The lease ID that `queue.claim` returned. */
   claim: number;
-  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  /**
+   * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+   * rejection.
+   */
   client_id?: string;
   /** The region of the match, if any. It must be one of the pool's regions. */
   region?: string;
@@ -1251,7 +1257,7 @@ export interface FindLobbyRequest {
   switch?: boolean;
   /**
    * For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose.
-   * A reserved seat keeps its type.
+   * A user who already has a seat, a reservation or an invite with a type keeps that type.
    */
   type?: string;
   /**
@@ -1488,7 +1494,7 @@ export interface JoinRoomRequest {
   switch?: boolean;
   /**
    * For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose.
-   * A reserved seat keeps its type.
+   * A user who already has a seat, a reservation or an invite with a type keeps that type.
    */
   type?: string;
   /**
@@ -1711,7 +1717,7 @@ export interface LobbyOwnerRequest {
   successors?: string[];
   /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
   term?: number;
-  /** The member who becomes the owner. If absent, the request sets `successors` instead. */
+  /** The member who becomes the owner. If absent, the request only sets `successors`. */
   user?: string;
 }
 
@@ -1751,7 +1757,10 @@ export interface LobbyServerRequest {
   client_id?: string;
   /** A JSON object for the players, which replaces the previous one. At most 4 KiB. */
   data?: unknown;
-  /** If true, end the game. The lobby returns to the phase `open`. */
+  /**
+   * If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or
+   * `backfill`.
+   */
   end?: boolean;
   /** If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID. */
   launch?: string;
@@ -2148,7 +2157,7 @@ export interface Presence {
   activity?: unknown;
   /** The most available state for each device class, with the most recently active class first. */
   devices?: Record<string, "online" | "away" | "dnd" | "offline">;
-  /** The status emoji. At most 32 bytes. */
+  /** The status emoji. At most 64 bytes. */
   emoji?: string;
   /** Why this user could not be looked up. */
   error?: Refusal;
@@ -2293,7 +2302,10 @@ export interface ReactRequest {
   client_id?: string;
   /** If true, remove the reaction instead. */
   end?: boolean;
-  /** The reaction, for example an emoji: 1 to 32 bytes. A message can have up to 50 different keys. */
+  /**
+   * The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that
+   * differ only in U+FE0F are the same reaction, and the reply has the form that the message already uses.
+   */
   key: string;
 }
 
@@ -2322,7 +2334,10 @@ export interface Reaction {
 
 /** ReadRequest holds the parameters of Read. */
 export interface ReadRequest {
-  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  /**
+   * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+   * rejection.
+   */
   client_id?: string;
   /** The offset of the last entry that the user has seen. */
   offset: number;
@@ -2340,7 +2355,10 @@ export interface ReceiptsReply {
 export interface ReleaseTicketsRequest {
   /** The lease ID that `queue.claim` returned. */
   claim: number;
-  /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
+  /**
+   * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+   * rejection.
+   */
   client_id?: string;
 }
 
@@ -3040,7 +3058,7 @@ export interface SetClaimRequest {
   activity?: unknown;
   /** An optional idempotency key: a UUIDv7 or ULID. */
   client_id?: string;
-  /** The status emoji. At most 32 bytes. */
+  /** The status emoji. At most 64 bytes. */
   emoji?: string;
   /** Your name for the claim. Setting a claim with the same ID replaces it. */
   id: string;
@@ -3094,7 +3112,7 @@ export interface SetRoomRequest {
 export interface SetStatusRequest {
   /** An optional idempotency key: a UUIDv7 or ULID. */
   client_id?: string;
-  /** The status emoji. At most 32 bytes. */
+  /** The status emoji. At most 64 bytes. */
   emoji?: string;
   /**
    * The state to show. online clears the manual state but keeps any text and emoji that you send. Optional if
@@ -3279,7 +3297,7 @@ export interface User {
   activity?: unknown;
   /** The most available state for each device class, with the most recently active class first. */
   devices?: Record<string, "online" | "away" | "dnd" | "offline">;
-  /** The status emoji. At most 32 bytes. */
+  /** The status emoji. At most 64 bytes. */
   emoji?: string;
   /** Why this user could not be looked up. */
   error?: Refusal;
