@@ -37,6 +37,14 @@ var rules = map[string]rule{
 		module:     []string{"actors/core", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
+	"actors/inventory": {
+		module: []string{
+			"actors/chat", "actors/conversations", "actors/core", "actors/directory", "actors/erasure", "actors/kernel",
+			"actors/link", "actors/lobby/seating", "actors/match", "actors/notify", "actors/presence", "actors/row",
+			"clients/wire",
+		},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	"actors/erasure": {
 		module:     []string{"actors/core"},
 		thirdParty: []string{"google.golang.org/protobuf"},
@@ -235,6 +243,7 @@ var rules = map[string]rule{
 	"cmd/muster": {
 		module: []string{
 			"node", "lab", "persistence", "cluster", "clients", "actors/link", "actors/presence", "actors/row", "edge",
+			"actors/inventory",
 		},
 		thirdParty: []string{""},
 	},

@@ -22,6 +22,6 @@
 //	disk_usage.go                                                     muster usage
 //	nodes.go                                                          commands that check, drain and remove nodes
 //	verify.go, backup_files.go, backup_download.go, progress.go       checking, reading and downloading backups
-//	backup.go, restore.go, inspect.go, rows.go, unsafe_recover.go     commands that read or make a data directory
+//	backup.go, restore.go, inspect.go, inspect_user.go, unsafe_recover.go  commands that read or make a data directory
 //	bench.go, benchchild.go, chaos.go                                 what lab does
 package main

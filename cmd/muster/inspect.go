@@ -11,9 +11,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
 
-	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/actors/row"
 	"muster/actors/row/userrow"
 	"muster/cluster"
 	"muster/node"
@@ -85,7 +83,7 @@ of each kind it stores. The server must be stopped. The directory is not modifie
 		},
 	}
 	cmd.Flags().Var((*pathFlag)(&dir), "data", "Data directory to read.")
-	cmd.Flags().StringVar(&user, "user", "", "Also print all rows of this user.")
+	cmd.Flags().StringVar(&user, "user", "", "Also print all rows that name this user.")
 	cmd.Flags().StringVar(&app, "app", defaultApp, "Application (tenant) that --user belongs to.")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "Print the result as JSON.")
 	return cmd
@@ -115,7 +113,7 @@ func inspect(store *persistence.Store, app, user string) (*inspection, error) {
 	}
 	slices.SortFunc(in.Rows, func(a, b rowCount) int { return strings.Compare(a.Kind, b.Kind) })
 	if user != "" {
-		in.User, err = inspectUser(store, app, user)
+		in.User, err = inspectUser(store, in.Groups, presence.Key{App: app, User: user})
 	}
 	return in, err
 }
@@ -152,42 +150,6 @@ func inspectGroup(store *persistence.Store, g uint32, counts map[string]*rowCoun
 	return s, err
 }
 
-// userRows are all rows of a user as the store has them.
-type userRows struct {
-	App   string    `json:"app"`
-	User  string    `json:"user"`
-	Shard uint32    `json:"shard"`
-	Rows  []userRow `json:"rows"`
-}
-
-type userRow struct {
-	Kind  string `json:"kind"`
-	Bytes int    `json:"bytes"`
-	Text  string `json:"text"` // the record in words
-}
-
-func inspectUser(store *persistence.Store, app, user string) (*userRows, error) {
-	k := presence.Key{App: app, User: user}
-	u := &userRows{App: app, User: user, Shard: link.ShardOf(app, link.KindUser, user)}
-	_, state, _, _, err := store.Load(u.Shard + 1)
-	if err != nil {
-		return nil, err
-	}
-	all := row.User(k)
-	err = store.Scan(u.Shard, all.From, all.To, func(key, value []byte) bool {
-		u.Rows = append(u.Rows, userRow{Kind: userrow.Name(key), Bytes: len(key) + len(value), Text: rowText(k, state.Generation, key, value)})
-		return true
-	})
-	if err != nil {
-		return nil, err
-	}
-	_, online, err := store.Get(u.Shard, row.OnlineKey(k))
-	if online {
-		u.Rows = append(u.Rows, userRow{Kind: userrow.Name(row.OnlineKey(k)), Bytes: len(row.OnlineKey(k)), Text: "online when it was written"})
-	}
-	return u, err
-}
-
 // write prints the inspection as tables.
 func (in *inspection) write(w io.Writer, now time.Time) {
 	id := in.Identity
@@ -217,12 +179,8 @@ func (in *inspection) write(w io.Writer, now time.Time) {
 		t.AppendRow(table.Row{r.Kind, r.Rows, r.Bytes})
 	}
 	t.Render()
-	if in.User == nil {
-		return
-	}
-	fmt.Fprintf(w, "\n%s/%s, shard %d\n", in.User.App, in.User.User, in.User.Shard)
-	for _, r := range in.User.Rows {
-		fmt.Fprintf(w, "  %s (%d bytes)  %s\n", r.Kind, r.Bytes, r.Text)
+	if in.User != nil {
+		in.User.write(w)
 	}
 }
 

@@ -1,0 +1,69 @@
+package erasure
+
+import (
+	"crypto/sha256"
+	"iter"
+	"maps"
+
+	"muster/actors/core"
+)
+
+// Kind is the kind of actor under which a shard stores its tombstones, and which receives a Message.
+const Kind = "erasure"
+
+// OfTombstone is the key prefix of a Tombstone, which the user's Hash follows.
+const OfTombstone = 't'
+
+// Hash stands for a user. It is collision-resistant, because users may choose their IDs.
+type Hash [16]byte
+
+// HashOf returns a user's Hash.
+func HashOf(user core.Key) Hash {
+	b := append(append(make([]byte, 0, 128), byte(len(user.App))), user.App...)
+	sum := sha256.Sum256(append(b, user.User...))
+	return Hash(sum[:])
+}
+
+// Row returns the row of a tombstone.
+func (h Hash) Row() core.Row { return core.Row{Kind: OfTombstone, ID: string(h[:])} }
+
+// Covers reports whether the user's data from a time, in Unix ms, is erased. t may be nil.
+func (t *Tombstone) Covers(at int64) bool { return t != nil && at <= t.At }
+
+// CoversMessage reports whether the user's message from a time is deleted. t may be nil.
+func (t *Tombstone) CoversMessage(at int64) bool { return t.GetMessagesAt() != 0 && at <= t.MessagesAt }
+
+// Set holds the tombstones of one shard. The zero value is empty.
+type Set struct {
+	tombstones map[Hash]*Tombstone
+	version    uint32
+}
+
+// Find returns a user's tombstone, or nil. It hashes nothing while the set is empty.
+func (s *Set) Find(user core.Key) *Tombstone {
+	if len(s.tombstones) == 0 || user.User == "" {
+		return nil
+	}
+	return s.tombstones[HashOf(user)]
+}
+
+// Put adds or replaces a tombstone.
+func (s *Set) Put(h Hash, t *Tombstone) {
+	if s.tombstones == nil {
+		s.tombstones = map[Hash]*Tombstone{}
+	}
+	s.tombstones[h] = t
+	s.version++
+}
+
+// Delete removes a tombstone.
+func (s *Set) Delete(h Hash) { delete(s.tombstones, h) }
+
+// Len returns the number of tombstones.
+func (s *Set) Len() int { return len(s.tombstones) }
+
+// All iterates over the tombstones, in no particular order.
+func (s *Set) All() iter.Seq2[Hash, *Tombstone] { return maps.All(s.tombstones) }
+
+// Version changes with every Put.
+func (s *Set) Version() uint32 { return s.version }

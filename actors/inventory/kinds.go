@@ -1,0 +1,167 @@
+package inventory
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat"
+	"muster/actors/chat/receipts"
+	"muster/actors/chat/schema"
+	"muster/actors/conversations"
+	"muster/actors/directory"
+	"muster/actors/erasure"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/actors/lobby/seating"
+	"muster/actors/match"
+	"muster/actors/notify"
+	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/clients/wire"
+)
+
+// Kind declares a kind of row.
+type Kind struct {
+	Name    string
+	Place   Place
+	Value   proto.Message // an empty value; nil if the row has none, or an encoding of its own
+	Erasure Erasure
+
+	// Names lists where the row can hold a user's ID, separated by spaces: $owner for the ID of the actor that it
+	// belongs to, $key for the ID in its key, and otherwise the name of a string field at any depth of its value.
+	Names string
+	// Export is the part of Names whose users the row is about, or who wrote it. It belongs in their export. It is
+	// empty for bookkeeping.
+	Export string
+	// JSON names a field that holds JSON in which Names also apply.
+	JSON string
+}
+
+// Erasure is the set of ways in which an erasure reaches a kind of row.
+type Erasure uint8
+
+const (
+	// Anonymous rows hold no user's ID.
+	Anonymous Erasure = 1 << iota
+	// WithOwner rows are deleted in the same write as the user whom they belong to.
+	WithOwner
+	// ByActor rows are deleted or rewritten by their actor, which receives a message about the erasure.
+	ByActor
+	// Swept rows have no index by user, so every shard searches them. Package erasurehost needs a handler for them.
+	Swept
+	// Transient rows are deleted within minutes in any case.
+	Transient
+	// Retained rows survive an erasure. docs/reference/erasure.md must list them.
+	Retained
+)
+
+// The kinds that other packages refer to.
+var (
+	OutboxEntry = &Kind{Name: "outbox entry", Place: user(presence.OfEntry), Erasure: WithOwner | Swept,
+		Names: "$owner sender", Export: "$owner sender"}
+	SenderFloor = &Kind{Name: "sender floor", Place: user('s'), Erasure: WithOwner | Swept, Names: "$owner $key"}
+	PushNote    = &Kind{Name: "held push", Place: durable(notify.NotifierKind, 'n'), Value: &notify.Note{},
+		Erasure: WithOwner | Swept, Names: "$owner from"}
+	Dedupe = &Kind{Name: "dedupe", Place: section('k'), Erasure: WithOwner | Swept, Names: "$owner $key"}
+	Expiry = &Kind{Name: "expiry", Place: section('x'), Erasure: Swept, Names: "$owner"}
+	Event  = &Kind{Name: "event", Place: section('v'), Value: &row.Event{}, Erasure: Swept,
+		Names: "user users user_id from", Export: "user user_id", JSON: "json"}
+	DeadLetter = &Kind{Name: "dead letter", Place: section('l'), Value: &row.Event{}, Erasure: Swept,
+		Names: Event.Names, Export: Event.Export, JSON: Event.JSON}
+
+	// actionLog replaces the kind of an entry in the rooms that hold the action log.
+	actionLog = &Kind{Name: "action log", Place: room(schema.OfEntry), Value: &schema.Entry{}, Erasure: Retained,
+		Names: "target by", Export: "target", JSON: "body"}
+)
+
+// Kinds has an entry for every kind of row.
+var Kinds = []*Kind{
+	// A user.
+	{Name: "profile", Place: user(0), Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "audience", Place: user(presence.OfAudience), Value: &row.Audience{}, Erasure: WithOwner | ByActor,
+		Names: "$owner users to", Export: "$owner"},
+	{Name: "claim", Place: user(presence.OfClaim), Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "device", Place: user(presence.OfDevice), Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "device cursor", Place: user(presence.OfCursor), Erasure: WithOwner, Names: "$owner"},
+	{Name: "guest", Place: user('u'), Erasure: WithOwner, Names: "$owner"},
+	{Name: "invisible", Place: user('i'), Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "relation", Place: user(presence.OfRelation), Erasure: WithOwner | ByActor,
+		Names: "$owner $key", Export: "$owner"},
+	{Name: "notify_when", Place: user(presence.OfNotify), Erasure: WithOwner | ByActor,
+		Names: "$owner $key", Export: "$key"},
+	{Name: "revocations", Place: user(presence.OfRevoked), Erasure: Retained, Names: "$owner"},
+	{Name: "outbox", Place: user('o'), Erasure: WithOwner, Names: "$owner"},
+	OutboxEntry,
+	SenderFloor,
+
+	// A user's conversation list, notifier and seats.
+	{Name: "conversation", Place: durable(chat.ListKind, conversations.OfConversation),
+		Value: &conversations.Conversation{}, Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "room reference", Place: durable(chat.ListKind, conversations.OfLeft),
+		Value: &conversations.Conversation{}, Erasure: WithOwner, Names: "$owner"},
+	{Name: "scheduled message", Place: durable(chat.ListKind, conversations.OfScheduled),
+		Value: &schema.Scheduled{}, Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "notifier", Place: durable(notify.NotifierKind, kernel.OfHead), Value: &notify.Head{},
+		Erasure: WithOwner, Names: "$owner"},
+	{Name: "push decision", Place: durable(notify.NotifierKind, 'D'), Value: &notify.Decision{},
+		Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	PushNote,
+	{Name: "push token", Place: durable(notify.TokenKind, kernel.OfHead), Value: &notify.Holder{},
+		Erasure: ByActor, Names: "user"},
+	{Name: "holding", Place: durable(seating.SeatsKind, 'h'), Value: &seating.Holding{}, Erasure: ByActor,
+		Names: "$owner users", Export: "$owner"},
+
+	// A persistent room, which may be a lobby.
+	{Name: "room", Place: room(kernel.OfHead), Value: &schema.Head{}, Erasure: ByActor,
+		Names: "owner list_cursor from"},
+	{Name: "room settings", Place: room(schema.OfSettings), Value: &wire.RoomSettings{}, Erasure: Anonymous},
+	{Name: "room document", Place: room(schema.OfDocument), Value: &wire.RoomDocument{}, Erasure: Retained},
+	{Name: "member", Place: room(schema.OfMember), Value: &schema.Member{}, Erasure: ByActor,
+		Names: "$key peer", Export: "$key"},
+	{Name: "room entry", Place: room(schema.OfEntry), Value: &schema.Entry{}, Erasure: ByActor,
+		Names: "from user mentions only_for", Export: "from"},
+	{Name: "stream tail", Place: room(schema.OfTail), Value: &schema.StreamTail{}, Erasure: ByActor},
+	{Name: "reactions", Place: room(schema.OfReactions), Value: &schema.ReactionKeys{}, Erasure: ByActor},
+	{Name: "receipts", Place: room(schema.OfReceipts), Value: &receipts.Receipts{}, Erasure: ByActor, Names: "user"},
+	{Name: "lobby dedupe", Place: room(kernel.OfDedupe), Value: &kernel.DedupeRecord{}, Erasure: Anonymous},
+	{Name: "lobby", Place: room(seating.OfHead), Value: &seating.Head{}, Erasure: ByActor, Names: "awaited user"},
+	{Name: "seat", Place: room(seating.OfSeat), Value: &seating.Seat{}, Erasure: ByActor,
+		Names: "$key", Export: "$key"},
+	{Name: "invite", Place: room(seating.OfInvite), Value: &seating.Pass{}, Erasure: ByActor,
+		Names: "$key", Export: "$key"},
+	{Name: "waitlist place", Place: room(seating.OfWaitlist), Value: &seating.Pass{}, Erasure: ByActor,
+		Names: "$key", Export: "$key"},
+
+	// Finding lobbies and matches.
+	{Name: "lobby code", Place: durable("code", kernel.OfHead), Value: &seating.CodeHolder{}, Erasure: Anonymous},
+	{Name: "lobby listing", Place: durable("listed", 'l'), Value: &wire.ListedLobby{}, Erasure: Anonymous},
+	{Name: "quick-join", Place: durable("quick", 'q'), Value: &directory.Pin{}, Erasure: Anonymous},
+	{Name: "queue", Place: durable(seating.QueueKind, kernel.OfHead), Value: &match.Head{}, Erasure: Anonymous},
+	{Name: "ticket", Place: durable(seating.QueueKind, 'Q'), Value: &match.Entry{}, Erasure: ByActor,
+		Names: "users", Export: "users"},
+
+	// A channel of the Pusher protocol. An erasure drops the cached events in whose text the user's ID occurs.
+	{Name: "channel cache", Place: durable("channel", 'c'), Value: &link.ChannelEvent{}, Erasure: ByActor,
+		Names: "user user_id", JSON: "data"},
+	{Name: "channel member", Place: durable("channel", 'm'), Value: &link.Occupant{}, Erasure: ByActor,
+		Names: "$key", Export: "$key"},
+	{Name: "channel occupied", Place: durable("channel", 'o'), Value: &link.Channel{}, Erasure: Anonymous},
+
+	// The shard.
+	Event,
+	DeadLetter,
+	Dedupe,
+	Expiry,
+	{Name: "online index", Place: section('o'), Erasure: WithOwner, Names: "$owner"},
+	{Name: "tombstone", Place: durable(erasure.Kind, erasure.OfTombstone), Value: &erasure.Tombstone{},
+		Erasure: Transient, Names: "user"},
+	{Name: "transfer", Place: section('t'), Value: &row.Transfer{}, Erasure: Transient, Names: "from to sender user"},
+	{Name: "transfer taken", Place: section('a'), Erasure: Anonymous},
+	{Name: "transfer floor", Place: section('f'), Erasure: Anonymous},
+	{Name: "webhook cursor", Place: section('h'), Erasure: Anonymous},
+	{Name: "push service cursor", Place: section('p'), Erasure: Anonymous},
+	{Name: "VAPID key", Place: section('w'), Erasure: Anonymous},
+	{Name: "counters", Place: section('m'), Erasure: Anonymous},
+	{Name: "resident lobby", Place: section('y'), Erasure: Anonymous},
+	{Name: "names told", Place: section('n'), Erasure: Anonymous},
+	{Name: "recovery record", Place: section(0), Erasure: Anonymous},
+}
