@@ -111,7 +111,7 @@ func (s *Step) IsInvited(user string) bool {
 // Admits reports whether a user may enter the room and see its occupants.
 func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
 	m := core.Read[schema.Member](rows, schema.MemberRow(user))
-	return r.Exists() && m.InAudience(r.settings.Enter, now.UnixMilli())
+	return r.Exists() && m.InAudience(r.settings.Enter, now.UnixMilli()) && !r.isConcealed(m)
 }
 
 // hidesEarlierHistory reports whether members can read only the entries since they joined. A direct room does this so

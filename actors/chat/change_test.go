@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -77,7 +78,8 @@ func TestEditOfTheBlocked(t *testing.T) {
 		t.Errorf("%v", out)
 	}
 	for user, edited := range map[string]string{"ann": "", "bob": `"two"`} {
-		if m := w.history(user, &wire.History{}).Messages; m[1].Body != `"one"` || m[2].Body != edited ||
+		if m := w.history(user, &wire.History{}).Messages; m[1].Body != cmp.Or(edited, `"one"`) ||
+			m[2].Body != edited ||
 			(m[2].Edits != 0) != (edited != "") {
 			t.Errorf("%s sees %v", user, m)
 		}

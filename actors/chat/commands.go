@@ -106,6 +106,9 @@ func (s *Step) Execute() kernel.Reply {
 		return kernel.Reject(core.BadRequest, "unknown command")
 	}
 	me := s.Member(s.In.User)
+	if s.room.isConcealed(me) && s.In.Command.GetSend() == nil {
+		return s.room.rejectUnknown()
+	}
 	if r := s.Authorize(me, s.command.access, s.command.rules...); !r.OK() {
 		return r
 	}

@@ -2,15 +2,25 @@ package chat
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
-// In a direct room, a user must not see messages from a peer whom they have blocked, and the peer must not notice the
+// In a direct room, a user must see nothing new from a peer whom they have blocked, and the peer must not notice the
 // block. The room therefore asks both conversation lists about blocks when it opens, and is notified of later changes.
+//
+// A blocked user's command has its usual effect, but only on their own view of the log. Their new entries are hidden
+// (Entry.OnlyFor), and their changes to shared entries are stored in Entry.Views. history.Reader.Present applies both,
+// for history and for pushes alike. Views stay private when the block ends.
+
+func init() { messageCleanups = append(messageCleanups, dropPrivateContent) }
 
 // isDirect reports whether the room is the direct room of two users. Its ID is derived from theirs.
 func (r *Room) isDirect() bool { return strings.HasPrefix(r.id, wire.DirectKind+":") }
@@ -38,6 +48,7 @@ func (s *Step) openDirectRoom(peer string) kernel.Reply {
 	}
 	for i, user := range users {
 		m := s.Member(user)
+		m.Unlisted = user == peer && (m.Unlisted || !m.IsMember()) // until their list reports that there is no block
 		if m.Peer, m.BlocksKnown = users[1-i], false; m.IsMember() {
 			s.Write(schema.MemberRow(user), m)
 			s.updateList(user, m)
@@ -46,6 +57,41 @@ func (s *Step) openDirectRoom(peer string) kernel.Reply {
 	s.LogMembers(s.SetRole(users, schema.Ordinary, 0))
 	s.Out.Wait = true
 	return kernel.Reply{}
+}
+
+// directMembers returns the current members of a direct room.
+func directMembers(s *Step) (users []string) {
+	for at := range schema.ScanMembers(s.Rows, "") {
+		if s.Member(at.ID).IsMember() {
+			users = append(users, at.ID)
+		}
+	}
+	return users
+}
+
+// isConcealed reports whether a member must not know of the room yet, because their peer opened it while blocked.
+func (r *Room) isConcealed(m *schema.Member) bool {
+	return m.LeftOutOfList() && r.head.LastMessage < m.Since
+}
+
+// relistDirectRoom adds a direct room to the lists that lack it, for the users who will see the caller's next message.
+// It reports whether there are any. The message must then wait, because a full list rejects the room.
+func relistDirectRoom(s *Step, me *schema.Member, blocked bool) (wait bool) {
+	if !s.room.isDirect() {
+		return false
+	}
+	users := []string{s.In.User, me.Peer}
+	if s.In.User == "" {
+		users = directMembers(s)
+	}
+	for _, user := range users {
+		if m := s.Member(user); m.Unlisted && m.IsMember() && (m == me || !blocked) {
+			m.Unlisted, m.BlocksKnown, wait = false, false, true
+			s.Write(schema.MemberRow(user), m)
+			s.updateList(user, m)
+		}
+	}
+	return wait
 }
 
 // isBlocked reports whether the caller's peer has blocked them, and whether the room knows that yet.
@@ -57,10 +103,86 @@ func (s *Step) isBlocked(me *schema.Member) (blocked, known bool) {
 	return peer.Blocks, peer.BlocksKnown || !peer.IsMember()
 }
 
-// recordBlock stores whether a member has blocked their peer.
+// recordBlock stores whether a member has blocked their peer. It first publishes the reactions and ticks that are
+// pending, so that none of the peer's arrive after the block has been acknowledged.
 func (s *Step) recordBlock(user string, blocks bool) {
-	if m := s.Member(user); m.IsMember() {
-		m.Blocks, m.BlocksKnown = blocks, true
-		s.Write(schema.MemberRow(user), m)
+	m := s.Member(user)
+	if !m.IsMember() {
+		return
 	}
+	if blocks && !m.Blocks {
+		s.announceReactions(nil, true)
+		flushReceipts(s)
+	}
+	m.Unlisted = m.Unlisted && (blocks || m.BlocksKnown) // only the list's first answer means that it has the room
+	m.Blocks, m.BlocksKnown = blocks, true
+	s.Write(schema.MemberRow(user), m)
+}
+
+// privateLog returns a member's private log, which it adds if necessary. The step stores the head.
+func privateLog(s *Step, user string) *schema.PrivateLog {
+	number := s.memberNumber(user)
+	private := s.head.PrivateLogOf(number)
+	if private == nil {
+		private = &schema.PrivateLog{Member: number}
+		s.head.Private = append(s.head.Private, private)
+	}
+	s.WriteHead()
+	return private
+}
+
+// setPrivateContent stores content that only the caller sees instead of a message's.
+func setPrivateContent(s *Step, e *schema.Entry, content *wire.RoomMessage) {
+	private := &wire.RoomMessage{}
+	schema.CopyContent(private, content)
+	s.head.Bytes -= e.Size()
+	e.EnsureView(privateLog(s, s.In.User).Member).Content = private
+	s.head.Bytes += e.Size()
+	s.Write(schema.EntryRow(e.Message.Offset), e)
+}
+
+// dropPrivateContent removes the private content of a message. The caller stores the entry and the head.
+func dropPrivateContent(s *Step, e *schema.Entry) {
+	before := e.Size()
+	for _, v := range e.Views {
+		v.Content = nil
+	}
+	s.head.Bytes -= min(s.head.Bytes, before-e.Size())
+}
+
+// blankHiddenEntry turns a hidden entry of an erased user into the placeholder that their peer has always seen.
+func blankHiddenEntry(s *Step, e *schema.Entry) {
+	s.replaceContent(e, &wire.RoomMessage{Deleted: true})
+	e.Message, e.OnlyFor = schema.Placeholder(e.Message), ""
+}
+
+// publishViews returns the pushes of the step's entries if the two members see the log differently. Each member
+// receives the entries as history would show them.
+func publishViews(s *Step) (pushes []kernel.Publish) {
+	if slices.ContainsFunc(s.Effects.Entries, endsSubscriptions) {
+		push := proto.CloneOf(&wire.Push{Messages: s.Effects.Entries})
+		for _, m := range push.Messages {
+			m.Count = s.head.HighestCount() // a lower count would reveal the block
+		}
+		return []kernel.Publish{{Push: push}}
+	}
+	rows := (*currentRows)(s)
+	for _, user := range directMembers(s) {
+		member, push := s.Member(user), &wire.Push{}
+		reader := history.Reader{Rows: rows, User: user, Role: member.Role, Number: member.Number}
+		for _, published := range s.Effects.Entries {
+			m := reader.Present(schema.ReadEntry(rows, published.Offset))
+			for _, to := range m.Reacted {
+				to.Reactions = history.MarkOwn(to.Reactions, nil) // pushed entries do not mark the recipient's own
+			}
+			push.Messages = append(push.Messages, m)
+		}
+		pushes = append(pushes, kernel.Publish{Users: []string{user}, Push: push})
+	}
+	return pushes
+}
+
+// endsSubscriptions reports whether an entry can end subscriptions. Edge nodes check for that only in a push to all.
+func endsSubscriptions(m *wire.RoomMessage) bool {
+	return len(m.Members) > 0 || m.RoomChange.GetSettings().GetClosed()
 }

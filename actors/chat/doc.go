@@ -33,7 +33,7 @@
 //	settings.go, document/      settings and the document
 //	read.go, push.go, unread/   read positions and push rounds
 //	receipts.go, receipts/      delivery and read receipts
-//	direct.go                   direct rooms
+//	direct.go                   direct rooms and blocks
 //	lists.go, erase.go          messages to and from conversation lists; erasing a user
 //	timers.go, retention.go     timers; trimming the log
 //	extension.go                the hooks through which package lobby extends a room

@@ -49,33 +49,40 @@ func handleDelete(s *Step, me *schema.Member, m *wire.Delete) kernel.Reply {
 	return s.changeMessage(me, target, &wire.RoomMessage{Deleted: true})
 }
 
-// changeMessage edits or deletes a message. If the peer in a direct room has blocked the caller, an edit leaves the
-// message as the peer saw it, and stores the new content in a hidden entry.
+// changeMessage edits or deletes a message. If the peer in a direct room has blocked the caller, an edit changes only
+// the caller's view of the message. A deletion always applies to both, because it shows the peer nothing new.
 func (s *Step) changeMessage(me *schema.Member, target *schema.Entry, content *wire.RoomMessage) kernel.Reply {
 	blocked, known := s.isBlocked(me)
 	if !known {
 		s.Out.Wait = true
 		return kernel.Reply{}
 	}
-	content.Edits, content.EditedAt = target.Message.Offset, uint64(s.Now)
-	if blocked && !content.Deleted && target.OnlyFor == "" {
-		return s.appendMessage(me, content, true)
+	offset := target.Message.Offset
+	content.Edits, content.EditedAt = offset, uint64(s.Now)
+	if !blocked || content.Deleted || target.OnlyFor != "" {
+		dropPrivateContent(s, target)
+		return s.replaceAndLog(me, target, content)
 	}
-	return s.replaceAndLog(me, target, content)
+	if setPrivateContent(s, target, content); target.Message.Open { // the stream must end for the peer too
+		whole := wholeStream(target, schema.ReadTail(s.Rows, offset))
+		whole.ClientId = content.ClientId
+		return s.replaceAndLog(me, target, whole)
+	}
+	s.fetchRequired = s.room.isRestricted(offset)
+	return s.appendMessage(me, &wire.RoomMessage{ClientId: content.ClientId, Edits: offset}, s.In.User)
 }
 
 // replaceAndLog replaces a message's content and appends an entry that refers to the message. The published entry
-// includes the content, but the stored one does not.
+// includes the content, but the stored one does not. The entry is hidden if the message is.
 func (s *Step) replaceAndLog(me *schema.Member, target *schema.Entry, content *wire.RoomMessage) kernel.Reply {
 	s.replaceContent(target, content)
 	target.Changed = s.head.Offset + 1
 	s.fetchRequired = s.fetchRequired || s.room.isRestricted(content.Edits)
-	stored, hidden := &wire.RoomMessage{ClientId: content.ClientId, Edits: content.Edits}, target.OnlyFor != ""
-	r := s.appendMessage(me, stored, hidden)
-	published := proto.CloneOf(stored)
-	if schema.CopyContent(published, content); hidden {
-		s.hidden.Messages[0] = published
-	} else {
+	stored := &wire.RoomMessage{ClientId: content.ClientId, Edits: content.Edits}
+	r := s.appendMessage(me, stored, target.OnlyFor)
+	if target.OnlyFor == "" {
+		published := proto.CloneOf(stored)
+		schema.CopyContent(published, content)
 		s.publishInstead(published)
 	}
 	return r

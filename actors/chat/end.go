@@ -49,7 +49,8 @@ func handleEnd(s *Step, _ *schema.Member, _ *wire.RoomEnd) kernel.Reply {
 func (s *Step) End() {
 	h := s.head
 	s.Effects.Entries = append(s.Effects.Entries, &wire.RoomMessage{
-		Room: s.room.id, Offset: h.Offset + 1, From: s.In.User, At: uint64(s.Now), Count: h.Count, Ended: true,
+		Room: s.room.id, Offset: h.Offset + 1, From: s.In.User, At: uint64(s.Now), Count: h.HighestCount(),
+		Ended: true,
 	})
 	for _, stream := range h.Streams {
 		s.Write(schema.TailRow(stream.Offset), nil)

@@ -32,8 +32,9 @@ func (s *Step) eraseUser(user string, bodies bool) {
 	})
 	walkChain(s.Rows, &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
 		e.Message.From, e.Message.ClientId = "", ""
-		if bodies || e.OnlyFor != "" { // a hidden message must not become visible
-			e.OnlyFor = ""
+		if dropPrivateContent(s, e); e.OnlyFor != "" {
+			blankHiddenEntry(s, e)
+		} else if bodies {
 			deleted := e.Message.Deleted || e.Message.Body != ""
 			s.replaceContent(e, &wire.RoomMessage{Deleted: deleted, EditedAt: e.Message.EditedAt})
 		} else {
@@ -56,6 +57,7 @@ func (s *Step) removeAnonymously(user string, m *schema.Member) {
 		peer.Peer, peer.Blocks = "", false
 		s.Write(schema.MemberRow(m.Peer), peer)
 	}
+	s.head.Private = slices.DeleteFunc(s.head.Private, func(p *schema.PrivateLog) bool { return p.Member == m.Number })
 	lastNamed := m.LastNamed
 	changes, status := s.completeEntry(s.RemoveMember(user))
 	m.LastNamed = lastNamed

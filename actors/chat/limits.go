@@ -22,6 +22,7 @@ type Limits struct {
 	HistoryPage    uint32 // entries, if the request has no limit
 	MaxHistoryPage uint32 // entries
 	HistoryBytes   int    // per reply, approximately
+	HistoryScan    int    // in a direct room: other entries that are read one by one for a page of messages
 	MemberPage     uint32 // members, if the request has no limit
 	MemberScan     int    // rows that are read for one page of members
 }
@@ -45,6 +46,7 @@ var limits = Limits{
 	HistoryPage:    50,
 	MaxHistoryPage: 100,
 	HistoryBytes:   256 << 10,
+	HistoryScan:    256,
 	MemberPage:     100,
 	MemberScan:     1000,
 }

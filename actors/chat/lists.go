@@ -50,7 +50,7 @@ func (s *Step) handleMessage() kernel.Reply {
 // An actor message arrives exactly once, so no deduplication is needed.
 func (s *Step) sendScheduled(m *schema.Scheduled) {
 	user, r := s.In.From, s.room.rejectUnknown()
-	s.In, s.Env = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}, &Env{}
+	s.In, s.Env = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}, &Env{Push: s.Env.Push}
 	if me := s.Member(user); Participants(s, me) {
 		r = s.postMessage(me, m.Message.Send)
 	}
@@ -81,8 +81,10 @@ func (s *Step) sendToList(user string, m *schema.Message) {
 // updateList notifies a user's list of whether the room belongs in it. If not, the list still records that the room
 // names the user.
 func (s *Step) updateList(user string, m *schema.Member) {
-	listed := m.IsMember() && !s.room.settings.GetClosed()
-	s.sendToList(user, &schema.Message{What: &schema.Message_Member{Member: listed}, Peer: m.Peer})
+	listed := m.IsMember() && !s.room.settings.GetClosed() && !m.LeftOutOfList()
+	s.sendToList(user, &schema.Message{
+		What: &schema.Message_Member{Member: listed}, Peer: m.Peer, UnlessBlocked: m.Unlisted,
+	})
 }
 
 // updateAllLists notifies the next batch of members' lists that the room was closed or reopened.

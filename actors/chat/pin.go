@@ -61,7 +61,7 @@ func handlePin(s *Step, me *schema.Member, m *wire.Pin) kernel.Reply {
 		pins = deletePins(pins, m.Offset)
 	}
 	s.head.Pins = slices.Insert(pins, 0, pin)
-	s.logPinChange(me, pin.OnlyFor != 0)
+	s.logPinChange(me, target, blocked)
 	return done
 }
 
@@ -69,7 +69,8 @@ func handlePin(s *Step, me *schema.Member, m *wire.Pin) kernel.Reply {
 func handleUnpin(s *Step, me *schema.Member, m *wire.Unpin) kernel.Reply {
 	done := kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Unpin{Unpin: &wire.Empty{}}}}
 	i := findPin(s.head.Pins, me, m.Offset)
-	if i < 0 || readPinnable(s.reader(me), m.Offset) == nil {
+	target := readPinnable(s.reader(me), m.Offset)
+	if i < 0 || target == nil {
 		return done
 	}
 	blocked, known := s.isBlocked(me)
@@ -78,12 +79,12 @@ func handleUnpin(s *Step, me *schema.Member, m *wire.Unpin) kernel.Reply {
 		return kernel.Reply{}
 	}
 	pin := s.head.Pins[i]
-	if blocked && pin.OnlyFor == 0 {
+	if blocked && pin.OnlyFor == 0 && target.OnlyFor == "" {
 		pin.OnlyFor = s.memberNumber(me.Peer)
 	} else {
 		s.head.Pins = slices.Delete(s.head.Pins, i, i+1)
 	}
-	s.logPinChange(me, pin.OnlyFor != 0)
+	s.logPinChange(me, target, blocked)
 	return done
 }
 
@@ -108,24 +109,37 @@ func handlePins(s *Step, me *schema.Member, m *wire.Pins) kernel.Reply {
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Pins{Pins: page}}}
 }
 
-// unpinRemoved unpins a message that is deleted, erased or expired.
+// unpinRemoved unpins a message that is deleted, erased or expired. It notifies only the users who saw a pin. A blocked
+// user must never receive a placeholder, so the removal of their peer's private pin is announced only by the deletion.
 func unpinRemoved(s *Step, e *schema.Entry) {
-	before := len(s.head.Pins)
-	if s.head.Pins = deletePins(s.head.Pins, e.Message.Offset); len(s.head.Pins) == before {
-		return
+	for _, pin := range s.head.Pins {
+		if pin.Offset != e.Message.Offset {
+			continue
+		}
+		if s.WriteHead(); pin.OnlyFor == 0 && e.OnlyFor == "" {
+			s.notice().Message.PinsChanged = true
+			continue
+		}
+		for _, user := range directMembers(s) {
+			m := s.Member(user)
+			blocked, _ := s.isBlocked(m)
+			wasBlocked := blocked || s.head.PrivateLogOf(m.Number) != nil
+			if seesPin(m, pin) && (e.OnlyFor == user || e.OnlyFor == "" && wasBlocked) {
+				s.notice().EnsureView(privateLog(s, user).Member).PinsChanged = true
+			}
+		}
 	}
-	if s.WriteHead(); e.OnlyFor == "" { // the peer must not notice a hidden message
-		s.notice().PinsChanged = true
-	}
+	s.head.Pins = deletePins(s.head.Pins, e.Message.Offset)
 }
 
-// logPinChange stores the head and notifies the members, or only the caller if the change is private.
-func (s *Step) logPinChange(me *schema.Member, private bool) {
-	if entry := (&wire.RoomMessage{PinsChanged: true}); private {
-		s.appendHidden(entry, me)
-	} else {
-		s.appendAsCaller(entry, me)
+// logPinChange stores the head and notifies the members. The peer is not notified of a blocked caller's change, nor of
+// one that concerns a hidden message.
+func (s *Step) logPinChange(me *schema.Member, target *schema.Entry, blocked bool) {
+	onlyFor := target.OnlyFor
+	if blocked {
+		onlyFor = s.In.User
 	}
+	s.appendFor(onlyFor, &wire.RoomMessage{PinsChanged: true}, me)
 }
 
 // livePins returns a copy of the pins, without those whose message is gone or that are private to an erased user.

@@ -25,7 +25,7 @@ func init() {
 	messageCleanups = append(messageCleanups, deleteReactions)
 }
 
-// handleReact adds or removes one of the caller's reactions. A caller who is blocked only appears to succeed.
+// handleReact adds or removes one of the caller's reactions. That of a blocked caller changes only their view.
 func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 	reader := s.reader(me)
 	target := reader.Message(m.Offset)
@@ -35,35 +35,31 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 	case s.room.settings.GetClosed() || me.MutedUntil > s.Now:
 		return CanSend(s, me)
 	}
-	message, keys := target.Message, reader.OwnReactions(m.Offset)
-	changes := slices.Contains(keys, m.Key) == m.End
-	if changes {
-		if keys = slices.DeleteFunc(keys, func(key string) bool { return key == m.Key }); !m.End {
-			keys = append(keys, m.Key)
-		}
-		if message.Reactions = countReaction(message.Reactions, m); len(message.Reactions) > limits.ReactionKeys {
+	counts, keys := reader.Reactions(target)
+	if slices.Contains(keys, m.Key) == m.End {
+		if counts, keys = countReaction(counts, m), toggleKey(keys, m); !m.End && len(counts) > limits.ReactionKeys {
 			return kernel.Reject(core.Limit, "a message can have at most %d different reactions", limits.ReactionKeys)
 		}
+		s.storeReaction(me, target, m, counts, keys)
 	}
-	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: history.MarkOwn(message.Reactions, keys)}
-	if blocked, _ := s.isBlocked(me); changes && !blocked && target.OnlyFor == "" {
-		s.storeReactions(target, keys)
-	}
+	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: history.MarkOwn(counts, keys)}
 	s.publish(&wire.Push{Reacted: []*wire.Reacted{result}}, s.In.User)
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
 }
 
 func retryReact(s *Step, me *schema.Member, m *wire.React, _ *kernel.DedupeRecord) kernel.Reply {
 	reader := s.reader(me)
-	reactions := history.MarkOwn(reader.Message(m.Offset).GetMessage().GetReactions(), reader.OwnReactions(m.Offset))
+	reactions := history.MarkOwn(reader.Reactions(reader.Message(m.Offset)))
 	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: reactions}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
 }
 
-// countReaction returns a message's reactions with one added or removed.
+// countReaction returns a copy of a message's reactions with one added or removed.
 func countReaction(reactions []*wire.Reaction, m *wire.React) []*wire.Reaction {
+	reactions = history.MarkOwn(reactions, nil)
 	i := slices.IndexFunc(reactions, func(r *wire.Reaction) bool { return r.Key == m.Key })
 	switch {
+	case i < 0 && m.End: // a view lacks a reaction that a release without views has added
 	case i < 0:
 		return append(reactions, &wire.Reaction{Key: m.Key, Count: 1})
 	case !m.End:
@@ -76,39 +72,88 @@ func countReaction(reactions []*wire.Reaction, m *wire.React) []*wire.Reaction {
 	return reactions
 }
 
-// storeReactions stores a message's new counts and the caller's keys, and adds the message to the next batch.
-func (s *Step) storeReactions(target *schema.Entry, keys []string) {
-	offset := target.Message.Offset
-	if at := schema.ReactionsRow(offset, s.memberNumber(s.In.User)); len(keys) > 0 {
+// toggleKey returns a member's keys with one added or removed.
+func toggleKey(keys []string, m *wire.React) []string {
+	if m.End {
+		return slices.DeleteFunc(keys, func(key string) bool { return key == m.Key })
+	}
+	return append(keys, m.Key)
+}
+
+// storeReaction stores a reaction that gives the caller new counts and keys, and adds the message to the next batch.
+// Once a member has private reactions to a message, they are kept next to the shared ones.
+func (s *Step) storeReaction(
+	me *schema.Member, target *schema.Entry, m *wire.React, counts []*wire.Reaction, keys []string,
+) {
+	number, batch := s.memberNumber(s.In.User), &s.head.Reacted
+	blocked, _ := s.isBlocked(me)
+	keysRow, shared := schema.ReactionsRow(m.Offset, number), !blocked && target.OnlyFor == ""
+	if !shared || target.PrivateReactions(number) != nil {
+		target.EnsureView(number).Reactions = &schema.PrivateReactions{Counts: counts, Keys: keys}
+		keys = core.Read[schema.ReactionKeys](s.Rows, keysRow).Keys
+		if shared = shared && slices.Contains(keys, m.Key) == m.End; shared {
+			counts, keys = countReaction(target.Message.Reactions, m), toggleKey(keys, m)
+		}
+	}
+	if shared {
+		storeSharedReaction(s, target, m, counts, keys)
+	} else {
+		batch = &privateLog(s, s.In.User).Reacted
+	}
+	s.Write(schema.EntryRow(m.Offset), target)
+	if !slices.Contains(*batch, m.Offset) {
+		*batch = append(*batch, m.Offset)
+		s.WriteHead()
+	}
+	s.announceReactions(target, false)
+}
+
+// storeSharedReaction sets a message's shared counts and the caller's keys, and counts the reaction in the peer's view.
+func storeSharedReaction(s *Step, target *schema.Entry, m *wire.React, counts []*wire.Reaction, keys []string) {
+	number := s.memberNumber(s.In.User)
+	if at := schema.ReactionsRow(m.Offset, number); len(keys) > 0 {
 		s.Write(at, &schema.ReactionKeys{Keys: keys})
 	} else {
 		s.Write(at, nil)
 	}
-	s.Write(schema.EntryRow(offset), target)
-	if !slices.Contains(s.head.Reacted, offset) {
-		s.head.Reacted = append(s.head.Reacted, offset)
-		s.WriteHead()
+	target.Message.Reactions = counts
+	for _, v := range target.Views {
+		if v.Member != number && v.Reactions != nil {
+			v.Reactions.Counts = countReaction(v.Reactions.Counts, m)
+		}
 	}
-	s.announceReactions(target)
+}
+
+// pendingReactions returns the number of messages in the pending batch.
+func (r *Room) pendingReactions() int {
+	n := len(r.head.Reacted)
+	for _, private := range r.head.Private {
+		n += len(private.Reacted)
+	}
+	return n
 }
 
 // reactionsDue returns when the pending batch is announced, or 0 if there is none.
 func (r *Room) reactionsDue() int64 {
-	if len(r.head.Reacted) == 0 {
+	if r.pendingReactions() == 0 {
 		return 0
 	}
 	return r.head.ReactedAt + reactionsEvery
 }
 
-// announceReactions appends the entry for the pending batch, if it is due. The stored entry has only offsets, and the
-// published one also has the counts. changed is a message that this step has written, or nil.
-func (s *Step) announceReactions(changed *schema.Entry) {
+// announceReactions appends the entry for the pending batch, if it is due or early is set. The stored entry has only
+// offsets, and the published one also has the counts. changed is a message that this step has written, or nil.
+func (s *Step) announceReactions(changed *schema.Entry, early bool) {
 	h := s.head
-	if n := len(h.Reacted); n == 0 || n < messagesPerBatch && s.Now < s.room.reactionsDue() {
+	if n := s.room.pendingReactions(); n == 0 || n < messagesPerBatch && s.Now < s.room.reactionsDue() && !early {
 		return
 	}
 	stored := &wire.RoomMessage{}
-	s.appendAnonymous(stored)
+	entry := s.appendAnonymous(stored)
+	for _, private := range h.Private {
+		entry.EnsureView(private.Member).Reacted, private.Reacted = private.Reacted, nil
+	}
+	slices.Sort(h.Reacted) // so that the order does not reveal which are private
 	published := schema.Placeholder(stored)
 	for _, offset := range h.Reacted {
 		e := changed
@@ -125,6 +170,9 @@ func (s *Step) announceReactions(changed *schema.Entry) {
 }
 
 func deleteReactions(s *Step, e *schema.Entry) {
+	for _, v := range e.Views {
+		v.Reactions = nil
+	}
 	if m := e.Message; len(m.Reactions) > 0 {
 		m.Reactions = nil
 		s.deleteRange(schema.ReactionsRow(m.Offset, 0), schema.ReactionsRow(m.Offset, math.MaxUint32))

@@ -19,7 +19,7 @@ func init() {
 // handleAck records how far one of the caller's devices has received the log.
 func handleAck(s *Step, me *schema.Member, m *wire.Ack) kernel.Reply {
 	if OwnMembership(s, me) && len(m.Rooms) == 1 {
-		s.recordReceipt(me, min(m.Rooms[0].Offset, s.head.Offset))
+		s.recordReceipt(me, min(m.Rooms[0].Offset, s.head.Offset), 0)
 	}
 	return kernel.Reply{}
 }
@@ -53,10 +53,12 @@ func (r *Room) ticks(user string, rows core.Rows) *wire.Ticks {
 	return &wire.Ticks{Delivered: receipt.GetTicksDelivered(), Read: receipt.GetTicksRead()}
 }
 
-// recordReceipt updates the caller's receipt. The room's first receipt creates one for every member.
-func (s *Step) recordReceipt(me *schema.Member, delivered uint64) {
+// recordReceipt updates the caller's receipt with the offsets that they have reported as delivered or read. The room's
+// first receipt creates one for every member. In a direct room, a blocker's receipt stays as it is, because hiding it
+// would reveal the block.
+func (s *Step) recordReceipt(me *schema.Member, delivered, read uint64) {
 	viewers, tracker := s.Env.Viewers, &s.room.receipts
-	if viewers == nil || viewers.Invisible || !s.room.offersReceipts() {
+	if viewers == nil || viewers.Invisible || me.Blocks || !s.room.offersReceipts() {
 		return
 	}
 	if !s.head.HasReceipts {
@@ -72,7 +74,23 @@ func (s *Step) recordReceipt(me *schema.Member, delivered uint64) {
 	}
 	tracker.Load(s.Rows)
 	tracker.Record(s.In.User, delivered, me.Read, viewers)
+	if s.room.hasEarlierMessages(me) {
+		tracker.Of(s.In.User).Confirm(delivered, read)
+	}
 	tracker.ScheduleFlush(s.Now)
+}
+
+// hasEarlierMessages reports whether a member who has read nothing since joining can read messages from before that.
+func (r *Room) hasEarlierMessages(m *schema.Member) bool {
+	return m.Read == m.Since && m.ReadCount > 0 && !r.hidesEarlierHistory()
+}
+
+// flushReceipts stores the receipts and publishes the ticks, if any receipt has changed.
+func flushReceipts(s *Step) {
+	if tracker := &s.room.receipts; tracker.DueAt() != 0 {
+		s.Write(schema.ReceiptsRow(), tracker.Row())
+		s.Out.Publishes = append(s.Out.Publishes, tracker.Flush(s.room.id, s.Now)...)
+	}
 }
 
 // syncReceipt adds or removes a user's receipt after their membership has changed.

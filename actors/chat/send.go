@@ -34,14 +34,18 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		return r
 	}
 	blocked, known := s.isBlocked(me)
-	if !known {
+	if !known || relistDirectRoom(s, me, blocked) {
 		s.Out.Wait = true
 		return kernel.Reply{}
 	}
-	h := s.head
+	h, onlyFor := s.head, ""
 	readMoved := m.Read != 0 && me.IsMember() && !h.Ephemeral && unread.MarkRead(h, me, s.Rows, m.Read)
-	if me.SentAt = s.Now; !blocked {
-		h.Count, h.LastMessage, me.Sent = h.Count+1, h.Offset+1, me.Sent+1
+	if me.SentAt = s.Now; blocked {
+		onlyFor = s.In.User
+		private := privateLog(s, onlyFor)
+		private.Count, private.LastMessage, private.At = private.Count+1, h.Offset+1, s.Now
+	} else {
+		h.Count, h.LastMessage, h.At, me.Sent = h.Count+1, h.Offset+1, s.Now, me.Sent+1
 	}
 	var mentions []string
 	for _, user := range m.Mentions { // a mentioned user may have left while the message was on its way
@@ -51,7 +55,7 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	}
 	r := s.appendMessage(me, &wire.RoomMessage{
 		ClientId: m.ClientId, Body: m.Body, ReplyTo: m.ReplyTo, Mentions: mentions, Preview: m.Preview, Open: m.Open,
-	}, blocked)
+	}, onlyFor)
 	if m.Open {
 		h.Streams = append(h.Streams, &schema.Stream{
 			Offset: h.Offset, EndsAt: s.Now + limits.StreamSilence.Milliseconds(),
@@ -83,7 +87,7 @@ func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	case s.head.Members > limits.MentionAll && !moderator && slices.Contains(m.Mentions, schema.MentionAll):
 		return kernel.Reject(core.Denied, "only moderators can mention everyone in a room of over %d members",
 			limits.MentionAll)
-	case wait > 0 && me.Sent > 0 && !moderator:
+	case wait > 0 && !moderator:
 		r := kernel.Reject(core.Slow, "slow mode: wait %d ms before the next message", wait)
 		// Clients interpret a shorter wait as the connection's rate limit, which would delay all of their commands.
 		r.WaitMs = max(wait, 1000)
@@ -92,12 +96,10 @@ func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	return kernel.Reply{}
 }
 
-// appendMessage appends the caller's message, edit or deletion, records its client ID and returns the reply. A hidden
-// entry is visible only to the caller.
-func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, hidden bool) kernel.Reply {
-	if hidden {
-		s.appendHidden(m, me)
-	} else if e := s.appendAsCaller(m, me); m.ReplyTo != 0 {
+// appendMessage appends the caller's message, edit or deletion, records its client ID and returns the reply. See
+// appendFor for onlyFor.
+func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, onlyFor string) kernel.Reply {
+	if e := s.appendFor(onlyFor, m, me); m.ReplyTo != 0 {
 		s.linkReply(me, e)
 	}
 	if id := &s.In.ClientID; !id.IsZero() {
@@ -107,15 +109,13 @@ func (s *Step) appendMessage(me *schema.Member, m *wire.RoomMessage, hidden bool
 	return s.replyWithEntry(m.ClientId, m.Offset, s.Now)
 }
 
-// linkReply adds a reply to its thread. Each reply points to the previous one, so a thread needs no rows of its own.
+// linkReply adds a reply to its thread, even if the parent is from before the caller joined.
 func (s *Step) linkReply(me *schema.Member, reply *schema.Entry) {
 	parent := schema.ReadEntry(s.Rows, reply.Message.ReplyTo)
-	if parent == nil || !parent.Counts() || parent.Message.Offset < s.reader(me).Floor {
+	if parent == nil || !parent.IsMessage() || s.reader(me).Hidden(parent) {
 		return
 	}
-	parent.Message.Replies++
-	reply.Message.ReplyNumber, reply.PreviousReply = parent.Message.Replies, parent.LastReply
-	parent.LastReply = reply.Message.Offset
+	parent.LinkReply(reply, s.Member(reply.OnlyFor).Number)
 	s.Write(schema.EntryRow(parent.Message.Offset), parent)
 }
 

@@ -50,7 +50,7 @@ func (s *Step) Snapshot() *wire.RoomState {
 	}
 	if Readers(s, me) {
 		state.Epoch, state.Began = wire.EpochWord(s.room.Epoch()), h.Began
-		state.Head, state.Count, state.Ver = h.Offset, h.Count, h.Ver
+		state.Head, state.Count, state.Ver = h.Offset, h.CountFor(me.Number), h.Ver
 	}
 	if s.extended() {
 		s.ext.CompleteState(state, s.HasRole(me, schema.Ordinary))
@@ -79,7 +79,7 @@ func handleHistory(s *Step, me *schema.Member, m *wire.History) kernel.Reply {
 	size := history.PageSize{
 		Entries: int(min(cmp.Or(m.Limit, limits.HistoryPage), limits.MaxHistoryPage)), Bytes: limits.HistoryBytes,
 	}
-	switch {
+	switch before := min(cmp.Or(m.Before, h.Offset+1), h.Offset+1); {
 	case m.ReplyTo != 0:
 		if !reader.ReadReplies(page, m.ReplyTo, m.Before, size) {
 			return rejectNoMessage("history.reply_to or before")
@@ -87,8 +87,12 @@ func handleHistory(s *Step, me *schema.Member, m *wire.History) kernel.Reply {
 	case m.After != nil:
 		size.Bytes /= max(s.Env.Pages, 1)
 		reader.ReadAfter(page, *m.After, size)
+	case m.MessagesOnly && s.room.isDirect():
+		reader.ReadMessages(page, before, size, limits.HistoryScan)
+	case m.MessagesOnly:
+		reader.ReadMessages(page, before, size, 0)
 	default:
-		reader.ReadBefore(page, min(cmp.Or(m.Before, h.Offset+1), h.Offset+1), size)
+		reader.ReadBefore(page, before, size)
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_History{History: page}}}
 }

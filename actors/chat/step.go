@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -56,9 +55,7 @@ type Step struct {
 	previousNamed []uint64          // Entry.PreviousNamed of the next entry
 	keepRejection bool              // see KeepRejection
 	fetchRequired bool              // not all subscribers may see the new entries
-	hidden        *wire.Push        // a new entry that only its author receives
-	author        string            // the user who receives hidden
-	pendingNotice *wire.RoomMessage // see notice
+	pendingNotice *schema.Entry     // see notice
 	firstPublish  [1]kernel.Publish // saves an allocation in most steps
 }
 
@@ -66,7 +63,7 @@ type Step struct {
 // can answer queries.
 func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows core.Rows, e *Effects, ext Extension) {
 	s.Now, s.In, s.Env, s.Rows, s.Effects = now.UnixMilli(), in, env, rows, e
-	s.room, s.head, s.ext, s.time, s.author = r, &r.head, ext, now, cmp.Or(in.User, in.From)
+	s.room, s.head, s.ext, s.time = r, &r.head, ext, now
 }
 
 // Run handles the input.
@@ -81,8 +78,11 @@ func (s *Step) Run() {
 	default:
 		s.Out.Reply = s.handleCommand()
 	}
-	if s.pendingNotice != nil {
-		s.appendAnonymous(s.pendingNotice)
+	if notice := s.pendingNotice; notice != nil {
+		e := s.appendAnonymous(notice.Message)
+		for _, v := range notice.Views {
+			proto.Merge(e.EnsureView(v.Member), v)
+		}
 	}
 }
 
@@ -91,12 +91,13 @@ func (s *Step) Run() {
 func (s *Step) Finish(extensionTimer int64) {
 	s.setTimer(extensionTimer)
 	first := s.firstPublish[:0]
-	if s.hidden != nil { // before the placeholder that all subscribers receive
-		first = append(first, kernel.Publish{Users: []string{s.author}, Push: s.hidden})
-	}
-	if s.fetchRequired {
+	switch {
+	case s.fetchRequired:
 		first = append(first, kernel.Publish{FetchRequired: true})
-	} else if len(s.Effects.Entries) > 0 {
+	case len(s.Effects.Entries) == 0:
+	case len(s.head.Private) > 0:
+		first = publishViews(s)
+	default:
 		first = append(first, kernel.Publish{Push: &wire.Push{Messages: s.Effects.Entries}})
 	}
 	s.Out.Publishes = append(first, s.Out.Publishes...)
@@ -115,7 +116,7 @@ func (s *Step) Write(at core.Row, v proto.Message) {
 		delete(s.room.members, at.ID)
 	}
 	if e, ok := v.(*schema.Entry); ok && at.Offset == s.head.LastMessage {
-		s.room.cachePreview(e.Message)
+		s.room.preview = previewOf(e.Message)
 	}
 }
 
@@ -140,6 +141,15 @@ func (s *Step) ReadRow(at core.Row, into proto.Message) bool {
 	return s.Rows.Get(at, into)
 }
 
+// currentRows is a step's Rows, except that Get shows the step's own writes.
+type currentRows Step
+
+func (r *currentRows) Get(at core.Row, into proto.Message) bool { return (*Step)(r).ReadRow(at, into) }
+
+func (r *currentRows) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) bool) {
+	r.Rows.Each(from, to, visit)
+}
+
 // publish sends a push after the step's entries: to the given users, or to all subscribers if there are none. Edge
 // nodes pass only entries, casts and chunks to all subscribers, and drop other pushes.
 func (s *Step) publish(p *wire.Push, users ...string) {
@@ -154,27 +164,33 @@ func (s *Step) appendAsCaller(m *wire.RoomMessage, me *schema.Member) *schema.En
 	return s.appendEntry(m, me)
 }
 
-// appendHidden appends an entry that only the caller can read, for a caller whom their peer has blocked. Others receive
-// a placeholder, and the room does not move up in conversation lists. A step can append only one such entry.
-func (s *Step) appendHidden(m *wire.RoomMessage, me *schema.Member) {
-	previousAt := s.head.At
-	s.appendAsCaller(m, me).OnlyFor = s.In.User
-	s.head.At, s.hidden = previousAt, &wire.Push{Messages: []*wire.RoomMessage{m}}
+// appendFor is appendAsCaller if onlyFor is empty. Otherwise it appends an entry that only that user can read, and
+// others receive a placeholder. The entry is in that user's chain even if the backend or a timer has caused it.
+func (s *Step) appendFor(onlyFor string, m *wire.RoomMessage, me *schema.Member) *schema.Entry {
+	if onlyFor == "" {
+		return s.appendAsCaller(m, me)
+	}
+	owner := s.Member(onlyFor)
+	privateLog(s, onlyFor)
+	s.RememberUser(onlyFor, owner)
+	e := s.appendEntry(m, owner)
+	e.OnlyFor = onlyFor
 	s.publishInstead(schema.Placeholder(m))
+	return e
 }
 
-// appendAnonymous appends an entry that has no author and does not move the room up in conversation lists.
-func (s *Step) appendAnonymous(m *wire.RoomMessage) {
-	previousAt := s.head.At
-	s.appendEntry(m, &schema.Member{})
-	m.From, s.head.At = "", previousAt
+// appendAnonymous appends an entry that has no author.
+func (s *Step) appendAnonymous(m *wire.RoomMessage) *schema.Entry {
+	e := s.appendEntry(m, &schema.Member{})
+	m.From = ""
+	return e
 }
 
 // notice returns an anonymous entry that is appended after the input has been handled. Code that cannot append an
-// entry, such as a message cleanup, sets a field of it. All callers in one step share the entry.
-func (s *Step) notice() *wire.RoomMessage {
+// entry, such as a message cleanup, sets a field of its message or of a view. All callers in one step share the entry.
+func (s *Step) notice() *schema.Entry {
 	if s.pendingNotice == nil {
-		s.pendingNotice = &wire.RoomMessage{}
+		s.pendingNotice = &schema.Entry{Message: &wire.RoomMessage{}}
 	}
 	return s.pendingNotice
 }
@@ -187,11 +203,14 @@ const skipEvery = 512
 func (s *Step) appendEntry(m *wire.RoomMessage, author *schema.Member) *schema.Entry {
 	h := s.head
 	h.Offset++
-	h.At, h.First = s.Now, max(h.First, 1)
+	h.First = max(h.First, 1)
 	m.Room, m.Offset, m.From, m.At, m.Count = s.room.id, h.Offset, s.In.User, uint64(s.Now), h.Count
 	e := &schema.Entry{
 		Message: m, Previous: author.LastEntry, AuthorSent: author.Sent, Skip: author.Skip,
 		PreviousNamed: s.previousNamed,
+	}
+	for _, private := range h.Private {
+		e.EnsureView(private.Member).HiddenCount = private.Count
 	}
 	if s.room.IsLobby() && (len(m.Members) > 0 || m.Lobby != nil || m.RoomChange != nil || m.Asks) {
 		e.Cause = describeCause(s.In)

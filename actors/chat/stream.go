@@ -25,10 +25,15 @@ func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
 		return rejectNoMessage("append.offset")
 	}
 	tail := schema.ReadTail(s.Rows, m.Offset)
-	text := target.Message.Text + tail.Text
-	chunk, r := newText(text, m)
+	text, private := target.Message.Text+tail.Text, target.PrivateContent(me.Number)
+	if private != nil {
+		text = private.Text
+	}
+	// After one private chunk, the peer's text would have a gap, so the stream stays private even if the block ends.
 	blocked, _ := s.isBlocked(me)
-	switch open := target.Message.Open && (!blocked || target.OnlyFor != ""); {
+	onlyFor, isPrivate := target.OnlyFor, private != nil || blocked && target.OnlyFor == ""
+	chunk, r := newText(text, m)
+	switch open := target.Message.Open; {
 	case !open && (chunk != "" || !r.OK()):
 		return kernel.Reject(core.Ended, "the message is not open for streaming")
 	case !r.OK():
@@ -37,15 +42,26 @@ func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
 		if r = CanSend(s, me); !r.OK() {
 			return r
 		}
-		if tail.Text, tail.At = tail.Text+chunk, s.Now; m.End {
+		if tail.At = s.Now; !isPrivate {
+			tail.Text += chunk
+		} else if onlyFor = s.In.User; chunk != "" {
+			content := wholeStream(target, tail)
+			content.Text = text + chunk
+			setPrivateContent(s, target, content)
+		}
+		if m.End {
 			s.finishStream(target, tail)
 		} else {
 			s.storeTail(target, tail)
 		}
 	}
-	if chunk != "" && !m.End && target.OnlyFor == "" && !s.room.isRestricted(m.Offset) {
+	if chunk != "" && !m.End && !s.room.isRestricted(m.Offset) {
 		push := &wire.AppendPush{Room: s.room.id, Offset: m.Offset, At: uint64(len(text)), Text: chunk}
-		s.publish(&wire.Push{Append: []*wire.AppendPush{push}})
+		if p := (&wire.Push{Append: []*wire.AppendPush{push}}); onlyFor == "" {
+			s.publish(p)
+		} else {
+			s.publish(p, onlyFor)
+		}
 	}
 	reply := &wire.AppendReply{Length: uint64(len(text) + len(chunk))}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Append{Append: reply}}}
@@ -81,13 +97,13 @@ func (s *Step) storeTail(e *schema.Entry, tail *schema.StreamTail) {
 
 // finishStream ends a streamed message with an edit that has its whole text.
 func (s *Step) finishStream(e *schema.Entry, tail *schema.StreamTail) {
+	s.replaceAndLog(s.Member(s.In.User), e, wholeStream(e, tail))
+}
+
+// wholeStream returns the edit that gives a streamed message its text so far.
+func wholeStream(e *schema.Entry, tail *schema.StreamTail) *wire.RoomMessage {
 	m := e.Message
-	whole := &wire.RoomMessage{Edits: m.Offset, Body: m.Body, Preview: m.Preview, Text: m.Text + tail.Text}
-	if s.In.User == "" && e.OnlyFor != "" { // only the author could see the edit, and they have stopped sending
-		s.replaceContent(e, whole)
-		return
-	}
-	s.replaceAndLog(s.Member(s.In.User), e, whole)
+	return &wire.RoomMessage{Edits: m.Offset, Body: m.Body, Preview: m.Preview, Text: m.Text + tail.Text}
 }
 
 // closeStream deletes the state of an open stream.

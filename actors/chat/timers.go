@@ -3,7 +3,6 @@ package chat
 import (
 	"time"
 
-	"muster/actors/chat/schema"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -23,11 +22,10 @@ func (s *Step) handleTimer() {
 		s.WriteHead()
 		return // Rows still shows the trimmed entries, so all other work waits for the next step
 	}
-	if tracker := &s.room.receipts; tracker.DueAt() != 0 && tracker.DueAt() <= s.Now {
-		s.Write(schema.ReceiptsRow(), tracker.Row())
-		s.Out.Publishes = append(s.Out.Publishes, tracker.Flush(s.room.id, s.Now)...)
+	if s.room.receipts.DueAt() <= s.Now {
+		flushReceipts(s)
 	}
-	s.announceReactions(nil)
+	s.announceReactions(nil, false)
 	s.expireStreams()
 	s.runPushRound()
 }

@@ -52,6 +52,11 @@ func Find(rows core.Rows, room string) *wire.ConversationSettings {
 	return core.Read[Conversation](rows, conversationRow(room)).Settings
 }
 
+// RefersTo reports whether a room has reported to a user's list, whether or not it is in the list now.
+func RefersTo(rows core.Rows, room string) bool {
+	return Find(rows, room) != nil || rows.Get(core.Row{Kind: OfLeft, ID: room}, &Conversation{})
+}
+
 // IsFull reports whether a list has reached chat.MaxConversations.
 func IsFull(rows core.Rows) bool {
 	n := 0
@@ -119,7 +124,8 @@ func listConversations(rows core.Rows) kernel.Reply {
 func updateMembership(
 	now time.Time, in *kernel.Input, m *schema.Message, rows core.Rows, out *kernel.Output,
 ) kernel.Reply {
-	room := in.From
+	room, blocks := in.From, kernel.EnvOf[Env](in).Blocks
+	blocksPeer := m.Peer != "" && blocks != nil && blocks(m.Peer)
 	switch listed := Find(rows, room) != nil; {
 	case m.GetMember() && listed:
 	case !m.GetMember():
@@ -128,16 +134,15 @@ func updateMembership(
 		}
 	case IsFull(rows):
 		return chat.RejectFullList()
+	case m.UnlessBlocked && blocksPeer: // after the limit, so that the sender gets the same answer as without a block
+		out.Writes = append(out.Writes, IndexWrite(room, true))
 	default:
 		c := &Conversation{Since: now.UnixMilli(), Settings: &wire.ConversationSettings{}}
 		out.Writes = append(out.Writes, core.Put{Row: conversationRow(room), Value: c}, IndexWrite(room, false))
 		out.Effects = &Effects{Joined: room}
 	}
 	if m.GetMember() && m.Peer != "" {
-		blocks := kernel.EnvOf[Env](in).Blocks
-		out.Send(chat.RoomKind, room, &schema.Message{
-			What: &schema.Message_Blocks{Blocks: blocks != nil && blocks(m.Peer)},
-		})
+		out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_Blocks{Blocks: blocksPeer}})
 	}
 	return kernel.Reply{}
 }

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"slices"
+	"strings"
 
 	"muster/clients/wire"
 )
@@ -16,6 +17,8 @@ type Reach struct {
 	Reading     bool    // a connected device receives the outbox
 	// Conversation returns the user's settings for a room, or nil if it is not in their conversation list.
 	Conversation func(room string) *wire.ConversationSettings
+	// Blocks reports whether the user has blocked another user. If it is nil, they have blocked nobody.
+	Blocks func(other string) bool
 }
 
 // ReadGrace is how long a user whose device has received a message has to read it before a push, in ms.
@@ -39,8 +42,10 @@ type verdict struct {
 }
 
 // decide applies the push rule to an unread message. settings is nil for an outbox entry.
-func (r *Reach) decide(now int64, settings *wire.ConversationSettings, n *Note, t *Teaser) verdict {
+func (r *Reach) decide(now int64, about string, settings *wire.ConversationSettings, n *Note, t *Teaser) verdict {
 	switch {
+	case isDirect(about) && r.Blocks != nil && r.Blocks(t.From): // it was sent before the block
+		return verdict{what: dropped, why: "blocked"}
 	case settings.GetMutedUntil() > uint64(now) && !t.Mention:
 		return verdict{what: dropped, why: "muted"}
 	case r.Unknown:
@@ -56,6 +61,8 @@ func (r *Reach) decide(now int64, settings *wire.ConversationSettings, n *Note, 
 	}
 	return verdict{what: pushed, why: "away"}
 }
+
+func isDirect(about string) bool { return strings.HasPrefix(about, wire.DirectKind+":") }
 
 // pending returns the message that needs a decision, or nil. An urgent message represents the ones after it.
 func (n *Note) pending() *Teaser {

@@ -3,7 +3,6 @@ package notify
 import (
 	"cmp"
 	"iter"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -92,6 +91,8 @@ type step struct {
 	next   int64             // the next timer
 	counts map[string]uint64 // the unread counts of the notes that this step has updated
 	pushes []*wire.PushEvent
+	// badgeUpdate cancels messages that have no push to retract. It is sent only if the badge would stay too high.
+	badgeUpdate *wire.PushEvent
 }
 
 func (s *step) notes() iter.Seq2[core.Row, *Note] {
@@ -151,6 +152,7 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 // applyReport replaces a note's unread state. It drops a deferred message and retracts a push if they are obsolete.
 func (s *step) applyReport(about string, n *Note, report *Unread) {
 	old, pending, obsolete := n.Unread, n.pending(), report.obsoleteReason
+	latest := max(n.Decided, pending.GetOffset())
 	if n.Unread = report; old.GetEpoch() != report.Epoch {
 		n.Decided, obsolete = 0, func(uint64) string { return "gone" }
 	}
@@ -158,10 +160,17 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 		s.logDecision(about, pending.Offset, dropped, why)
 		n.Why = ""
 	}
-	if why := obsolete(n.Shown); n.Shown != 0 && why != "" {
-		s.logDecision(about, n.Shown, cancelled, why)
-		e := s.addPush(about, n, n.Shown)
-		e.Epoch, e.Reason, n.Shown = wire.EpochWord(old.Epoch), why, 0
+	cancel := func(offset uint64) *wire.PushEvent {
+		e := s.newEvent(about, n, offset)
+		e.Epoch, e.Reason = wire.EpochWord(old.Epoch), obsolete(offset)
+		return e
+	}
+	switch {
+	case n.Shown != 0 && obsolete(n.Shown) != "":
+		s.logDecision(about, n.Shown, cancelled, obsolete(n.Shown))
+		s.pushes, n.Shown = append(s.pushes, cancel(n.Shown)), 0
+	case n.Shown == 0 && report.Count < old.GetCount() && obsolete(latest) != "":
+		s.badgeUpdate = cancel(latest)
 	}
 	report.Deleted = nil
 }
@@ -169,36 +178,40 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 // applyRule decides on a message, carries out the decision and returns the outcome.
 func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *Note, t *Teaser) string {
 	n.Since = cmp.Or(n.Since, s.now)
-	v := s.reach.decide(s.now, settings, n, t)
+	v := s.reach.decide(s.now, about, settings, n, t)
 	if v.why != n.Why {
 		s.logDecision(about, t.Offset, v.what, v.why)
 	}
 	n.Why, s.next = v.why, core.Earlier(s.next, v.until)
 	if v.what == pushed {
 		n.Shown, n.PushedAt = t.Offset, s.now
-		e := s.addPush(about, n, t.Offset)
+		e := s.newEvent(about, n, t.Offset)
+		s.pushes = append(s.pushes, e)
 		e.From, e.Preview, e.Mention = t.From, t.Preview, t.Mention
 		e.Class, e.ClientID, e.ExpiresAt = cmp.Or(t.Class, "normal"), t.ClientId, t.Expires
 	}
 	return v.what
 }
 
-func (s *step) addPush(about string, n *Note, offset uint64) *wire.PushEvent {
+func (s *step) newEvent(about string, n *Note, offset uint64) *wire.PushEvent {
 	e := &wire.PushEvent{
 		Devices: append([]wire.PushDevice{}, s.reach.Devices...), CollapseKey: about,
 		Epoch: wire.EpochWord(n.Unread.Epoch), Offset: offset, Unread: n.Unread.Count,
 	}
 	if about != wire.OutboxKey {
-		e.Room, e.Direct = about, strings.HasPrefix(about, wire.DirectKind+":")
+		e.Room, e.Direct = about, isDirect(about)
 	}
-	s.pushes = append(s.pushes, e)
 	return e
 }
 
 // finish turns the pushes into events, and stores the head and the timer.
 func (s *step) finish() {
+	if len(s.pushes) == 0 && s.badgeUpdate != nil && s.head.Badge > 0 && s.totalUnread() < s.head.Badge {
+		s.pushes = append(s.pushes, s.badgeUpdate)
+	}
 	if len(s.pushes) > 0 {
 		total := s.totalUnread()
+		s.head.Badge = total
 		for _, e := range s.pushes {
 			event := kernel.Event{Type: wire.EventPushRequest, User: s.user, Data: e}
 			if e.UnreadTotal = total; e.Reason != "" {

@@ -128,12 +128,61 @@ func TestNoPushOfWhatIsBlockedOrHasEnded(t *testing.T) {
 	w.say(two, "ann", &wire.Send{User: "cy"}) // opens the room; a shard would resume it
 	want(time.Second)
 	w.say(two, "ann", &wire.Send{User: "cy", Preview: "heard"})
+	want(2*time.Second, "cy 2 heard 1/1")
+	w.say(two, "ann", &wire.Send{User: "cy", Preview: "held"})
+	want(15 * time.Second)
+	w.say(two, "ann", &wire.Send{User: "cy", Preview: "in the next round"})
+	w.user("cy").Blocks = func(other string) bool { return other == "ann" }
 	w.step(w.at(chat.RoomKind, two), &kernel.Input{
 		From: "cy", Message: &schema.Message{What: &schema.Message_Blocks{Blocks: true}},
 	})
 	w.say(two, "ann", &wire.Send{User: "cy", Preview: "blocked"})
 	w.say(two, "cy", &wire.Send{User: "ann", Preview: "own"})
-	want(time.Minute, "ann 4 own 1/1", "cy 2 heard 1/1")
+	want(time.Minute, "ann 6 own 1/1")
+	if got := w.decisions("cy"); got != "2 pushed away, 3 held recent, 4 dropped blocked" {
+		t.Error(got)
+	}
+}
+
+func TestBadgeFallsWhenAMutedRoomIsReadLast(t *testing.T) {
+	w, want := pushing(t, "bob")
+	w.create("team:muted", "bob")
+	w.mute("team:muted", "bob", w.now+time.Hour.Milliseconds())
+	for range 3 {
+		w.say("team:muted", "", &wire.Send{})
+	}
+	want(2 * time.Second)
+	w.say(team, "ann", &wire.Send{Preview: "a"})
+	want(2*time.Second, "bob 2 a 1/4")
+	w.read(team, "bob", 2)
+	want(time.Second, "bob 2 read 0/3")
+	w.read("team:muted", "bob", 4)
+	want(time.Second, "bob 4 read 0/0")
+
+	last := w.say("team:muted", "", &wire.Send{}) // no event has counted this one
+	want(time.Minute)
+	w.read("team:muted", "bob", last)
+	want(time.Minute)
+}
+
+func TestScheduledMessageIsPushed(t *testing.T) {
+	w, want := pushing(t, "bob")
+	scheduled := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: &wire.Send{Body: "1", Preview: "later"}}}
+	w.step(w.at(chat.RoomKind, team), &kernel.Input{
+		From: "ann", Message: &schema.Message{What: &schema.Message_Scheduled{Scheduled: scheduled}},
+	})
+	want(2*time.Second, "bob 2 later 1/1")
+}
+
+func TestPushLooksBackOverOtherEntries(t *testing.T) {
+	w, want := pushing(t, "bob")
+	at := w.say(team, "ann", &wire.Send{Preview: "a"})
+	for i := range 300 {
+		set := &wire.RoomSet{Document: &wire.RoomDocument{Public: fmt.Sprintf(`{"n":%d}`, i)}}
+		w.ask(team, "", &wire.Command{Method: &wire.Command_RoomSet{RoomSet: set}})
+	}
+	w.say(team, "bob", &wire.Send{Preview: "b"})
+	want(2*time.Second, "ann 303 b 1/1", fmt.Sprintf("bob %d a 1/1", at))
 }
 
 func TestLargeRoomPushesMentionsAlone(t *testing.T) {

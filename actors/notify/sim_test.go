@@ -62,8 +62,9 @@ type pushSim struct {
 	rnd     *rand.Rand
 	boxes   []*inbox
 	heads   map[string]uint64
-	blocked map[string]int64 // when each user's pushes last had to be deferred
-	gone    map[*owed]bool   // deleted
+	blocked map[string]int64  // when each user's pushes last had to be deferred
+	gone    map[*owed]bool    // deleted
+	badges  map[string]uint64 // the total in each user's last event
 	said    string
 	events  int
 }
@@ -87,12 +88,13 @@ func (b *inbox) message(offset uint64) *owed {
 
 func (s *pushSim) hear(user string, e *wire.PushEvent) {
 	b, r := s.box(user, e.CollapseKey), s.user(user)
-	m := b.message(e.Offset)
+	m, badge := b.message(e.Offset), s.badges[user]
+	s.badges[user] = e.UnreadTotal
 	switch s.events++; {
 	case m == nil:
 		s.fail(b, "%d is no message for this user", e.Offset)
 	case e.Reason != "":
-		if b.shown != e.Offset || m.void == 0 {
+		if lowersBadge := b.shown == 0 && e.UnreadTotal < badge; b.shown != e.Offset && !lowersBadge || m.void == 0 {
 			s.fail(b, "%d is taken back without a cause", e.Offset)
 		}
 		b.shown = 0
@@ -297,7 +299,7 @@ func (s *pushSim) tidy() {
 func simulatePush(seed uint64, bug pushBug) *pushSim {
 	s := &pushSim{
 		rnd: rand.New(rand.NewPCG(seed, 0)), heads: map[string]uint64{}, blocked: map[string]int64{},
-		gone: map[*owed]bool{},
+		gone: map[*owed]bool{}, badges: map[string]uint64{},
 	}
 	s.town = newTown(s.hear)
 	s.bug, s.delay = bug, func() int64 { return s.rnd.Int64N(onTheWay - townTick) }

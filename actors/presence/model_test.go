@@ -130,6 +130,11 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 	default:
 		r = m.act(now, in)
 	}
+	for offset, e := range m.box.entries {
+		if x := m.rel[e.Sender]; x != nil && x.blocked {
+			m.box.remove(offset, GapPurged)
+		}
+	}
 	m.stopReading()
 	r.items = append(r.items, m.box.pump(now)...)
 	m.publish(now)

@@ -168,7 +168,7 @@ func (u *User) fit(order []string, changed map[string]relation) (refused []strin
 }
 
 // changeRelations relates a set of rows, within the limits, and tells those who are blocked or no
-// longer are.
+// longer are. A block also drops the outbox entries that the blocked user has already sent.
 func (u *User) changeRelations(changed map[string]relation, out *Output) Reply {
 	var rows []relation
 	for _, r := range changed {
@@ -192,6 +192,9 @@ func (u *User) changeRelations(changed map[string]relation, out *Output) Reply {
 		}
 	}
 	u.relate(rows, out)
+	if o := u.outbox(); o != nil && slices.ContainsFunc(rows, func(r relation) bool { return u.Blocks(r.other) }) {
+		o.drop(GapPurged, out, func(h *heldEntry) bool { return u.Blocks(h.sender) })
+	}
 	return Reply{}
 }
 

@@ -67,6 +67,9 @@ func (u *User) receivedEntry(now int64, in *TransferIn, p Publish, out *Output) 
 	if u.relations().of(in.From).bits&(RelationBlocked|RelationBlockedBy) != 0 {
 		return Reply{Code: Blocked, Message: "blocked"}
 	}
+	if u.Blocks(p.Sender) { // a lobby's notice on behalf of that user
+		return Reply{}
+	}
 	if p.NewEpoch = in.NewEpoch; p.Type == NotifyEntry {
 		body, _ := json.Marshal(struct {
 			User  string `json:"user"`

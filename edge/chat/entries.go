@@ -24,13 +24,14 @@ type batch struct {
 // deliver passes on a push that a persistent room or a conversation list has published.
 func (sv *Service) deliver(shard uint32, m *link.RoomSaid) {
 	switch key := (rooms.Key{App: m.App, ID: m.Room}); {
+	case len(m.Push.GetAppend()) > 0:
+		key.ID = m.Push.Append[0].Room // a chunk for one user has no m.Room
+		sv.flushBatch(key)
+		sv.deliverChunk(shard, key, m.User, m.Push)
 	case m.Room == "":
 		sv.deliverListChange(m)
 	case len(m.Push.GetCast()) > 0:
 		sv.deliverCast(sv.rooms.Room(shard, key), m.App, m.Push.Cast[0])
-	case len(m.Push.GetAppend()) > 0:
-		sv.flushBatch(key)
-		sv.deliverChunk(shard, key, m.Push)
 	case m.Withheld: // clients must fetch the entries
 		sv.flushBatch(key)
 		sv.broadcast(key, m.Large, func(s *conn.Socket) []byte {
@@ -60,11 +61,12 @@ func (sv *Service) deliverToUser(shard uint32, key rooms.Key, user string, push 
 }
 
 // deliverChunk writes a chunk of a streamed message to the sockets in the room that keep up. The others notice the gap.
-func (sv *Service) deliverChunk(shard uint32, key rooms.Key, chunk *wire.Push) {
+// If onlyFor is not empty, only that user receives it.
+func (sv *Service) deliverChunk(shard uint32, key rooms.Key, onlyFor string, chunk *wire.Push) {
 	if r := sv.rooms.Room(shard, key); r != nil {
 		push := &conn.Broadcast{Push: chunk}
-		sv.rooms.Broadcast(r, func(_ *rooms.Subscription, s *conn.Socket) []byte {
-			if s.Congested() {
+		sv.rooms.Broadcast(r, func(sub *rooms.Subscription, s *conn.Socket) []byte {
+			if s.Congested() || onlyFor != "" && sub.User() != onlyFor {
 				return nil
 			}
 			return sv.frameFor(key, s, push)

@@ -45,29 +45,60 @@ func (r Reader) ReadBefore(p *wire.HistoryReply, offset uint64, size PageSize) {
 	p.More = p.From > p.First
 }
 
+// ReadMessages fills a page with the latest messages before an offset, and skips all other entries. The page's First
+// must be set. It examines up to scan other entries one by one, which also finds the hidden messages that an earlier
+// release did not count. After that, a run of n other entries costs O(log n) reads.
+func (r Reader) ReadMessages(p *wire.HistoryReply, offset uint64, size PageSize, scan int) {
+	read := func(offset uint64) *schema.Entry { return schema.ReadEntry(r.Rows, offset) }
+	p.From, p.To = p.First, offset-1
+	for at, bytes := p.To, 0; at >= p.First && !p.More; {
+		switch e := read(at); {
+		case e == nil:
+			at = 0
+		case r.Hidden(e) || !e.IsMessage():
+			if scan--; scan >= 0 {
+				at--
+			} else {
+				at = e.SkipBack(p.First, r.Number, read)
+			}
+		case len(p.Messages) == size.Entries || bytes >= size.Bytes && bytes > 0:
+			p.From, p.More = p.Messages[len(p.Messages)-1].Offset, true
+		default:
+			m := r.Present(e)
+			p.Messages, bytes, at = append(p.Messages, m), bytes+Weight(m), at-1
+		}
+	}
+	slices.Reverse(p.Messages)
+}
+
 // ReadReplies fills a page with the latest replies to a message, or with those before the reply at offset before. It
-// returns false if the caller knows no such thread or reply.
+// returns false if the caller knows no such thread or reply. A caller who may not read the parent knows its thread
+// only if they may read a reply.
 func (r Reader) ReadReplies(p *wire.HistoryReply, parent, before uint64, size PageSize) bool {
-	root := schema.ReadEntry(r.Rows, parent)
-	if root == nil || parent < p.First {
+	root := r.View(parent)
+	if root == nil || max(parent, root.LastReply) < p.First {
 		return false
 	}
 	at := root.LastReply
 	if before != 0 {
-		later := schema.ReadEntry(r.Rows, before)
-		if later.GetMessage().GetReplyTo() != parent {
+		later := r.View(before)
+		if later.GetMessage().GetReplyTo() != parent || before < p.First || r.Hidden(later) {
 			return false
 		}
 		at = later.PreviousReply
 	}
+	if at < p.First {
+		at = 0
+	}
 	p.From, p.To = at+1, at
-	for bytes := 0; at != 0 && len(p.Messages) < size.Entries && bytes < size.Bytes; {
+	for bytes := 0; at >= p.First && len(p.Messages) < size.Entries && bytes < size.Bytes; {
 		e := schema.ReadEntry(r.Rows, at) // retained, because it is newer than its parent
-		p.Messages, p.From, at = append(p.Messages, r.Present(e)), at, e.PreviousReply
-		bytes += Weight(e.Message)
+		m := r.Present(e)
+		p.Messages, p.From, at = append(p.Messages, m), at, e.PreviousReply
+		bytes += Weight(m)
 	}
 	slices.Reverse(p.Messages)
-	p.More = at != 0
+	p.More = at >= p.First
 	return true
 }
 

@@ -23,7 +23,7 @@ type Reader struct {
 // caller may not know of it.
 func (r Reader) Message(offset uint64) *schema.Entry {
 	e := schema.ReadEntry(r.Rows, offset)
-	if e == nil || r.hidden(e) || e.Message.Body == "" && !e.Message.Deleted || e.Message.Edits != 0 {
+	if e == nil || r.Hidden(e) || !e.IsMessage() {
 		return nil
 	}
 	if r.Role != schema.Backend && e.Message.From != r.User && (r.Role == schema.NoRole || offset < r.Floor) {
@@ -32,42 +32,58 @@ func (r Reader) Message(offset uint64) *schema.Entry {
 	return e
 }
 
-// hidden reports whether only the entry's author may see it, and the caller is another user.
-func (r Reader) hidden(e *schema.Entry) bool {
-	return e.OnlyFor != "" && e.OnlyFor != r.User && r.User != ""
+// Hidden reports whether only one user may see an entry, and the caller is another user. e may be nil.
+func (r Reader) Hidden(e *schema.Entry) bool {
+	return e.GetOnlyFor() != "" && e.OnlyFor != r.User && r.User != ""
+}
+
+// View returns the entry at an offset with the caller's view applied, or nil. It does not check that they may see it.
+func (r Reader) View(offset uint64) *schema.Entry {
+	e := schema.ReadEntry(r.Rows, offset)
+	e.ApplyView(r.Number)
+	return e
 }
 
 // Present returns an entry as the caller sees it now. It modifies e.
 func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 	m := e.Message
-	switch {
-	case r.hidden(e) || m.Edits != 0 && m.Edits < r.Floor:
+	switch e.ApplyView(r.Number); {
+	case r.Hidden(e) || m.Edits != 0 && m.Edits < r.Floor:
 		return schema.Placeholder(m)
-	case m.Edits != 0 && m.EditedAt == 0: // a hidden edit has EditedAt, and holds its own content
-		current := schema.ReadEntry(r.Rows, m.Edits).GetMessage()
-		schema.CopyContent(m, cmp.Or(current, &wire.RoomMessage{Deleted: true}))
+	case m.Edits != 0:
+		target := r.View(m.Edits)
+		if r.Hidden(target) {
+			return schema.Placeholder(m)
+		}
+		// An earlier release stored a hidden edit with its own content and EditedAt.
+		current := cmp.Or(target.GetMessage(), &wire.RoomMessage{Deleted: true})
+		if m.EditedAt == 0 || current.Deleted {
+			schema.CopyContent(m, current)
+		}
 	case m.RoomChange.GetDocument() != nil:
 		document.Redact(m.RoomChange.Document, r.Role)
-	case m.Open:
+	case m.Open && e.PrivateContent(r.Number) == nil:
 		m.Text += schema.ReadTail(r.Rows, m.Offset).Text
 	}
 	if len(m.Reactions) > 0 {
-		m.Reactions = MarkOwn(m.Reactions, r.OwnReactions(m.Offset))
+		m.Reactions = MarkOwn(r.Reactions(e))
 	}
 	m.Reacted = slices.DeleteFunc(m.Reacted, func(to *wire.Reacted) bool { return to.Offset < r.Floor })
 	for _, to := range m.Reacted {
-		current := schema.ReadEntry(r.Rows, to.Offset).GetMessage().GetReactions()
-		to.Reactions = MarkOwn(current, r.OwnReactions(to.Offset))
+		to.Reactions = MarkOwn(r.Reactions(schema.ReadEntry(r.Rows, to.Offset)))
 	}
 	return m
 }
 
-// OwnReactions returns the keys of the caller's reactions to a message.
-func (r Reader) OwnReactions(offset uint64) []string {
-	if r.Number == 0 {
-		return nil
+// Reactions returns a message's reactions as the caller sees them, and the keys of the caller's own. e may be nil.
+func (r Reader) Reactions(e *schema.Entry) (counts []*wire.Reaction, own []string) {
+	if private := e.PrivateReactions(r.Number); private != nil {
+		return private.Counts, private.Keys
 	}
-	return core.Read[schema.ReactionKeys](r.Rows, schema.ReactionsRow(offset, r.Number)).Keys
+	if counts = e.GetMessage().GetReactions(); len(counts) > 0 && r.Number != 0 {
+		own = core.Read[schema.ReactionKeys](r.Rows, schema.ReactionsRow(e.Message.Offset, r.Number)).Keys
+	}
+	return counts, own
 }
 
 // MarkOwn returns a copy of a message's reactions in which those with the given keys are marked as the caller's.

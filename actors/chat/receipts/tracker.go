@@ -1,6 +1,8 @@
 // Package receipts tracks how far each member of a room has received and read its messages.
 //
-// A member's ticks are the lowest positions among the receipts that they may see. Ticks never decrease.
+// A member's ticks are the lowest positions among the receipts that they may see. Ticks never decrease. A
+// receipt starts at the entry that added its member, so that a newcomer does not hold back the ticks for earlier
+// messages. That alone does not advance them: some member must have confirmed the position.
 package receipts
 
 import (
@@ -82,6 +84,20 @@ func (t *Tracker) Record(user string, delivered, read uint64, v *Viewers) {
 	}
 }
 
+// Confirm records how far a member has received and read the entries from before they joined.
+func (r *Receipt) Confirm(delivered, read uint64) {
+	r.ConfirmedRead = max(r.ConfirmedRead, min(read, r.Since))
+	r.ConfirmedDelivered = max(r.ConfirmedDelivered, min(delivered, r.Since), r.ConfirmedRead)
+}
+
+// confirmed returns one of the receipt's positions if it has advanced, and otherwise its counterpart from Confirm.
+func (r *Receipt) confirmed(position, earlier uint64) uint64 {
+	if position > r.Since {
+		return position
+	}
+	return earlier
+}
+
 // ScheduleFlush makes a flush due as soon as the rate allows.
 func (t *Tracker) ScheduleFlush(now int64) { t.dueAt = max(now, t.flushedAt+flushEvery) }
 
@@ -117,12 +133,19 @@ func (r *Receipt) sees(other *Receipt) bool {
 // advanceTicks moves a member's ticks to the lowest receipt that they see, and reports whether that is an advance.
 func (r *Receipt) advanceTicks(all []*Receipt) bool {
 	delivered, read := uint64(math.MaxUint64), uint64(math.MaxUint64)
+	anyDelivered, anyRead := uint64(1), uint64(1) // the first entry creates the room, so it needs no confirmation
 	for _, other := range all {
 		if r.sees(other) {
 			delivered, read = min(delivered, other.Delivered), min(read, other.Read)
+			anyDelivered = max(anyDelivered, other.confirmed(other.Delivered, other.ConfirmedDelivered))
+			anyRead = max(anyRead, other.confirmed(other.Read, other.ConfirmedRead))
 		}
 	}
-	if read == math.MaxUint64 || delivered <= r.TicksDelivered && read <= r.TicksRead {
+	if read == math.MaxUint64 {
+		return false
+	}
+	delivered, read = min(delivered, anyDelivered), min(read, anyRead)
+	if delivered <= r.TicksDelivered && read <= r.TicksRead {
 		return false
 	}
 	r.TicksDelivered, r.TicksRead = max(r.TicksDelivered, delivered), max(r.TicksRead, read)

@@ -6,4 +6,5 @@
 //	rows.go       the keys, and functions that read rows
 //	member.go     roles
 //	entry.go      properties of log entries
+//	view.go       what only a blocked member of a direct room sees
 package schema

@@ -1,18 +1,51 @@
 package schema
 
-import "muster/clients/wire"
+import (
+	"sort"
+
+	"muster/clients/wire"
+)
 
 // MentionAll is the mention that addresses all members.
 const MentionAll = "room"
 
 // Size returns what the entry counts towards keep_bytes.
 func (e *Entry) Size() uint64 {
-	return uint64(100 + len(e.Message.Body) + len(e.Message.Preview) + len(e.Message.Text))
+	size := 100 + contentSize(e.Message)
+	for _, v := range e.Views {
+		size += contentSize(v.Content)
+	}
+	return uint64(size)
+}
+
+func contentSize(m *wire.RoomMessage) int {
+	return len(m.GetBody()) + len(m.GetPreview()) + len(m.GetText())
+}
+
+// IsMessage reports whether the entry is a message, even a deleted or hidden one.
+func (e *Entry) IsMessage() bool {
+	return e.Message.Edits == 0 && (e.Message.Body != "" || e.Message.Deleted)
 }
 
 // Counts reports whether the entry is a message that counts as unread for other members.
-func (e *Entry) Counts() bool {
-	return e.OnlyFor == "" && e.Message.Edits == 0 && (e.Message.Body != "" || e.Message.Deleted)
+func (e *Entry) Counts() bool { return e.OnlyFor == "" && e.IsMessage() }
+
+// SkipBack returns the next offset to examine when searching backward for a message that a member sees, given that this
+// entry is none. Only messages raise the count, so the previous message is the first entry with the same count. The
+// search reads O(log n) entries to skip n, and none before first. read must return entries as they are stored.
+func (e *Entry) SkipBack(first uint64, member uint32, read func(offset uint64) *Entry) uint64 {
+	sameCount := func(offset uint64) bool {
+		other := read(offset)
+		return other != nil && other.Message.Count == e.Message.Count &&
+			other.ViewOf(member).GetHiddenCount() == e.ViewOf(member).GetHiddenCount()
+	}
+	high, step := e.Message.Offset, uint64(1)
+	for high >= first+step && sameCount(high-step) {
+		high, step = high-step, 2*step
+	}
+	low := high - min(step-1, high-first)
+	start := low + uint64(sort.Search(int(high-low), func(i int) bool { return sameCount(low + uint64(i)) }))
+	return min(start, e.Message.Offset-1)
 }
 
 // Placeholder returns an entry without its content, for recipients who may only know that its offset is taken.

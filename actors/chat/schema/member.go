@@ -28,6 +28,9 @@ func (m *Member) RoleName() string { return roleNames[min(m.Role, Owner)] }
 // IsMember reports whether the user currently belongs to the room.
 func (m *Member) IsMember() bool { return m.Role != NoRole }
 
+// LeftOutOfList reports whether a direct room is known to be missing from the member's conversation list.
+func (m *Member) LeftOutOfList() bool { return m.Unlisted && m.BlocksKnown }
+
 // InAudience reports whether the user is covered by the value of a setting such as `enter` or `send`.
 func (m *Member) InAudience(audience string, now int64) bool {
 	switch audience {

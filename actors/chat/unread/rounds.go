@@ -11,7 +11,7 @@ import (
 const (
 	roundDelay = 1200             // ms after a message, by when connected devices have acknowledged it
 	roundEvery = notify.ReadGrace // minimum ms between rounds; a member who received a message has that long to read it
-	lookBack   = 256              // entries searched for a message to show in a push
+	lookBack   = 256              // messages searched for one to show in a push
 )
 
 // planRound plans a round for the given time, or for the earliest later time that the rate allows.
@@ -89,9 +89,14 @@ func (s *Scanner) lastMessage(user string, m *schema.Member, after, upTo uint64)
 	if s.MentionsOnly {
 		return s.lastMention(user, m, after, upTo)
 	}
-	for at := upTo; at > after && upTo-at < lookBack; at-- {
-		if t := s.teaser(user, at); t != nil {
+	for at, n := upTo, 0; at > after && n < lookBack; {
+		switch e, t := s.entry(at), s.teaser(user, at); {
+		case e == nil || t != nil:
 			return t
+		case e.Counts():
+			at, n = at-1, n+1
+		default:
+			at = e.SkipBack(s.Head.First, 0, s.entry)
 		}
 	}
 	return nil
@@ -111,8 +116,8 @@ func (s *Scanner) lastMention(user string, m *schema.Member, after, upTo uint64)
 	return last
 }
 
-// teaser returns what a push to a user would show of an entry, or nil if the entry causes no push.
-func (s *Scanner) teaser(user string, offset uint64) *notify.Teaser {
+// entry returns the entry at an offset, or nil if it is not retained.
+func (s *Scanner) entry(offset uint64) *schema.Entry {
 	e, cached := s.entries[offset]
 	if !cached {
 		if s.entries == nil {
@@ -121,6 +126,12 @@ func (s *Scanner) teaser(user string, offset uint64) *notify.Teaser {
 		e = schema.ReadEntry(s.Rows, offset)
 		s.entries[offset] = e
 	}
+	return e
+}
+
+// teaser returns what a push to a user would show of an entry, or nil if the entry causes no push.
+func (s *Scanner) teaser(user string, offset uint64) *notify.Teaser {
+	e := s.entry(offset)
 	if e == nil || !e.Counts() || e.Message.Deleted || e.Message.From == user {
 		return nil
 	}

@@ -98,7 +98,10 @@ func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Ti
 func Pushes(step *shard.DurableStep) []*link.RoomSaid {
 	pushes := step.Pushes()
 	for _, m := range pushes {
-		m.Room, m.Large = step.Key.User, !m.Withheld && step.Actor.(Room).Large()
+		// An edge node of the previous release would send a chunk for one user to everyone in the room that it names.
+		if m.User == "" || len(m.Push.GetAppend()) == 0 {
+			m.Room, m.Large = step.Key.User, !m.Withheld && step.Actor.(Room).Large()
+		}
 	}
 	return pushes
 }

@@ -132,7 +132,7 @@ func (h *host) eraseIndexed(q *shard.Query, m *link.Erased, now time.Time) {
 func (h *host) forwardBlock(p *shard.Proposal, k core.Key, r presence.Record, now time.Time) {
 	transfer, _ := r.(presence.TransferOut)
 	if block, ok := transfer.What.(presence.BlockedBy); ok {
-		if room := wire.DirectRoom(k.User, transfer.To); conversations.Find(h.lists.Rows(k), room) != nil {
+		if room := wire.DirectRoom(k.User, transfer.To); conversations.RefersTo(h.lists.Rows(k), room) {
 			sendToRoom(p, k, room, &schema.Message{What: &schema.Message_Blocks{Blocks: block.On}}, now)
 		}
 	}

@@ -60,7 +60,7 @@ func (h *host) reachOf(k core.Key, now time.Time) *notify.Reach {
 	o := u.Unacked(ms)
 	return &notify.Reach{
 		Unknown: h.users.State().Settling(), ActiveUntil: u.ActiveUntil(), DND: u.DND(ms), Devices: u.PushDevices(ms),
-		Reading: o.Reading,
+		Reading: o.Reading, Blocks: u.Blocks,
 		Conversation: func(room string) *wire.ConversationSettings {
 			return conversations.Find(h.shard.Storage.Rows(conversationshost.List(k)), room)
 		},
