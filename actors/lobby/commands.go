@@ -80,6 +80,8 @@ func (s *step) handleSeat(m *wire.LobbySeat) kernel.Reply {
 			return kernel.Reject(core.Denied, "only moderators can move other users")
 		case seats.Running(): // otherwise a spectator could bypass the backfill limit
 			return kernel.Reject(core.Locked, "only moderators can move users while the game is running")
+		case seats.PoolForbidsMove(want):
+			return kernel.Reject(core.Denied, "players cannot change the teams of a match")
 		case !seats.CanMoveSelf(want):
 			return kernel.Reject(core.Denied, "only moderators can assign or vacate seats of this type")
 		}

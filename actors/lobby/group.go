@@ -85,9 +85,9 @@ func (s *step) applyVerdict(user string, v *seating.Verdict) {
 	}
 }
 
-// sendHoldings notifies the seats actors of the users whose seats have changed. If the seats that a lobby was created
-// with are not granted, it discards the lobby, so that the creator can try again with `switch`.
-func (s *step) sendHoldings() {
+// releaseIncomplete releases the pending seats that can no longer be granted. If a lobby was created with them, it
+// discards the lobby, so that the creator can try again with `switch`.
+func (s *step) releaseIncomplete() {
 	seats := s.seatStep
 	if seats == nil {
 		return
@@ -97,7 +97,14 @@ func (s *step) sendHoldings() {
 		s.chat.Discard()
 		s.room.rejections = rejections
 	}
-	for _, n := range seats.Holdings {
+}
+
+// sendHoldings notifies the seats actors of the users whose seats have changed.
+func (s *step) sendHoldings() {
+	if s.seatStep == nil {
+		return
+	}
+	for _, n := range s.seatStep.Holdings {
 		s.chat.Out.Send(seating.SeatsKind, n.User, &seating.Message{What: &seating.Message_Hold{Hold: n.Hold}})
 	}
 }

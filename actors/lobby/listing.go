@@ -1,6 +1,7 @@
 package lobby
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,12 +16,16 @@ import (
 	"muster/clients/wire"
 )
 
-// projection is what other actors hold about a lobby so that it can be found. It depends only on the lobby's state, and
-// each step sends the difference that it has made. The zero value is the projection of any other room.
+// projection is what other actors hold about a lobby so that it can be found or matched. It depends only on the lobby's
+// state, and each step sends the difference that it has made. The zero value is the projection of any other
+// room.
 type projection struct {
 	listing  *wire.ListedLobby // in the shard's index; nil if the lobby is not listed
 	code     string            // in the actor of that code
 	joinable []string          // in the presence of these members, sorted
+
+	subscriptions []*seating.Subscription
+	roster        *seating.Roster // in the queues of those subscriptions; nil if there are none
 }
 
 // Listing is a change of a lobby's row in the lobby list.
@@ -50,6 +55,9 @@ func (s *step) lastProjection() projection {
 // project computes the projection of the current state.
 func (s *step) project() (p projection) {
 	settings := s.room.Settings()
+	if settings.Lobby.GetGroup() != "" && len(s.seats().Subscriptions()) > 0 {
+		p.subscriptions, p.roster = s.seats().Subscriptions(), s.roster()
+	}
 	listed, joinable := settings.Lobby.GetListed(), settings.Lobby.GetJoinable()
 	if p.code = s.requestedCode(); !s.room.Exists() || !listed && !joinable {
 		return p
@@ -94,6 +102,11 @@ func (s *step) publishProjection(before projection) {
 	}
 	s.sendJoinable(before.joinable, after.joinable, false)
 	s.sendJoinable(after.joinable, before.joinable, true)
+	if ended := !s.room.Exists(); ended || after.roster != nil && !proto.Equal(before.roster, after.roster) {
+		for _, to := range before.subscriptions {
+			s.sendRoster(to.Pool, to.Ticket, cmp.Or(after.roster, &seating.Roster{}))
+		}
+	}
 }
 
 func seatedUsers(entries []*wire.RoomMessage) (users []string) {

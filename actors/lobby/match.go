@@ -12,9 +12,7 @@ import (
 func (s *step) openMatch(pool string, m *seating.Match) {
 	news := &seating.MatchNews{What: seating.MatchNews_FAILED}
 	defaults := s.env.Defaults.GetLobby() // may differ from those on the queue's node
-	create := &wire.RoomCreate{Settings: &wire.RoomSettings{Lobby: &wire.LobbySettings{
-		Owner: cmp.Or(defaults.GetOwner(), "oldest"), // otherwise no member would ever become the owner
-	}}}
+	create := &wire.RoomCreate{Settings: &wire.RoomSettings{Lobby: matchSettings(defaults, m.Rules)}}
 	if !s.room.Exists() && defaults != nil && seating.CheckFit(defaults, m.Players).OK() &&
 		s.discardIfRejected(s.chat.Create(create)).OK() {
 		if s.Flush(); s.seats().ReserveMatch(m).OK() {
@@ -24,7 +22,21 @@ func (s *step) openMatch(pool string, m *seating.Match) {
 	s.sendToQueue(pool, news)
 }
 
-// advanceMatch completes a match when all players have joined, and ends the lobby as soon as one loses their seat.
+// matchSettings returns the settings in which the lobby of a match differs from its kind. No player owns it, unless the
+// pool says so or the game runs on the owner's device.
+func matchSettings(defaults *wire.LobbySettings, rules *seating.MatchRules) *wire.LobbySettings {
+	if rules.GetPlayerOwned() || defaults.GetServer() == "owner" {
+		return &wire.LobbySettings{Owner: cmp.Or(defaults.GetOwner(), "oldest")} // an unset policy chooses nobody
+	}
+	settings := &wire.LobbySettings{Owner: "none", Start: cmp.Or(defaults.GetStart(), "ready")}
+	if defaults.GetOwner() == "server" {
+		settings.Owner = "server"
+	}
+	return settings
+}
+
+// advanceMatch completes a match when all players have joined. It ends the lobby if one loses their seat before that,
+// or later if the match can no longer be played.
 func (s *step) advanceMatch() {
 	seats := s.seatStep
 	if seats == nil || !s.room.Exists() {
@@ -37,6 +49,11 @@ func (s *step) advanceMatch() {
 	case len(awaited) > 0 && len(late) == 0:
 		seats.CompleteMatch()
 		s.sendToQueue(pool, &seating.MatchNews{What: seating.MatchNews_COMPLETE})
+	case seats.MatchFailed():
+		// The entry shows who is missing, and may give the seat to a user on the waitlist.
+		if s.Flush(); seats.MatchFailed() {
+			s.chat.End()
+		}
 	}
 }
 

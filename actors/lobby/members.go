@@ -199,4 +199,7 @@ func (s *step) CompleteState(state *wire.RoomState, seesSeats bool) {
 	if state.Place = uint32(seats.WaitlistPosition(s.caller())); seesSeats {
 		state.Lobby, state.Self = seats.Snapshot(), seats.PrivateData(s.caller())
 	}
+	if s.chat.In.Backend && s.caller() == "" { // a reply for a user may be passed on to them
+		state.Match = seats.MatchDetails()
+	}
 }

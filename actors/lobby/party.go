@@ -27,25 +27,54 @@ func PartyMembers(id string, rows core.Rows, caller kernel.Caller) (members []se
 	case s.room.Head().Members > wire.MaxParty:
 		return nil, kernel.Reject(core.Limit, "a party can have at most %d members", wire.MaxParty)
 	}
-	for _, seat := range seats.Snapshot().Seats {
-		if seats.IsMember(seat.User) {
-			members = append(members, seating.Companion{
-				User: seat.User, Attributes: s.chat.Member(seat.User).Attributes,
-			})
-		}
+	for _, m := range s.roster().Members {
+		members = append(members, seating.Companion{User: m.User, Attributes: m.Attributes})
 	}
 	return members, kernel.Reply{}
 }
 
-// storeAttributes stores the attributes in a member's token, for when the lobby enters a queue as a party.
+// roster returns the members of a party. It lists at most one more than a party can have.
+func (s *step) roster() *seating.Roster {
+	if s.seats() == nil {
+		return &seating.Roster{}
+	}
+	roster, users := &seating.Roster{Owner: s.room.Head().Owner}, s.seats().Members()
+	for _, user := range users[:min(len(users), wire.MaxParty+1)] {
+		member := &wire.TicketMember{User: user, Attributes: s.chat.Member(user).Attributes}
+		roster.Members = append(roster.Members, member)
+	}
+	return roster
+}
+
+// subscribeQueue handles a queue's subscription. The first roster covers any change since the edge node looked the party
+// up, and publishProjection sends the later ones.
+func (s *step) subscribeQueue(pool string, m *seating.Subscription) {
+	if seats := s.seats(); seats != nil {
+		seats.Subscribe(pool, m)
+	}
+	if !m.End {
+		s.sendRoster(pool, m.Ticket, s.roster())
+	}
+}
+
+func (s *step) sendRoster(pool string, ticket uint64, r *seating.Roster) {
+	m := &seating.Message_Roster{Roster: &seating.Roster{Ticket: ticket, Owner: r.Owner, Members: r.Members}}
+	s.chat.Out.Send(seating.QueueKind, pool, &seating.Message{What: m})
+}
+
+// storeAttributes stores the attributes in the tokens of users who join, for when the lobby enters a queue as a party.
+// It does so before they are members, because a ticket that the party already has needs them at that moment.
 func (s *step) storeAttributes() {
-	attributes := s.env.Party.Attributes
-	if attributes == "" || s.seats() == nil {
+	party := &s.env.Party
+	if party.Attributes == "" && party.Members == nil || s.seats() == nil {
 		return
 	}
-	if me := s.chat.Member(s.caller()); me.IsMember() && me.Attributes != attributes {
-		me.Attributes = attributes
-		s.chat.Write(schema.MemberRow(s.caller()), me)
+	for _, c := range party.With(s.caller()) {
+		m := s.chat.Member(c.User)
+		if c.Attributes != "" && c.Attributes != m.Attributes && (m.IsMember() || m.Asking || s.seats().IsPending(c.User)) {
+			m.Attributes = c.Attributes
+			s.chat.Write(schema.MemberRow(c.User), m)
+		}
 	}
 }
 

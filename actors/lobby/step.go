@@ -67,9 +67,10 @@ func (r *Room) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Outp
 	}
 	s.storeAttributes()
 	s.advanceMatch()
-	s.sendHoldings()
+	s.releaseIncomplete()
 	s.ensureCode()
 	s.Flush()
+	s.sendHoldings()
 	s.publishProjection(before)
 	s.chat.Finish(s.updateTimers())
 	if s.effects.Forgotten {
@@ -127,6 +128,10 @@ func (s *step) handleMessage(m *seating.Message) kernel.Reply {
 	from := s.chat.In.From
 	if m.GetMatch() != nil {
 		s.openMatch(from, m.GetMatch())
+		return kernel.Reply{}
+	}
+	if m.GetSubscription() != nil {
+		s.subscribeQueue(from, m.GetSubscription())
 		return kernel.Reply{}
 	}
 	seats := s.seats()

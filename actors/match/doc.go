@@ -21,6 +21,8 @@
 //	list.go, status.go      the tickets in memory; a pool's length and expected wait
 //	scan.go                 the periodic pass that expires and matches tickets
 //	tickets.go              creating and ending tickets
+//	requests.go             keeping a ticket equal to its party and its latest request
+//	attendance.go           pausing or ending the tickets of users who are disconnected or playing
 //	matches.go              creating a match, and the answers from its lobby
 //	leases.go               the commands of an external matcher
 //	dedupe.go               the reply to a retried command

@@ -1,6 +1,8 @@
 package match
 
 import (
+	"maps"
+	"math"
 	"slices"
 	"strconv"
 
@@ -17,7 +19,9 @@ func (s *step) createMatch(m candidate) string {
 		s.storeTicket(t)
 		s.recordWait(t)
 	}
-	match := &seating.Match{Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: m.players()}
+	match := &seating.Match{
+		Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: m.players(), Rules: s.pool.rulesOf(m),
+	}
 	s.out.Send(seating.LobbyKind, room, &seating.Message{What: &seating.Message_Match{Match: match}})
 	return room
 }
@@ -25,17 +29,51 @@ func (s *step) createMatch(m candidate) string {
 func (m candidate) players() (all []*seating.Player) {
 	for i, t := range m.tickets {
 		for _, user := range t.Ticket.Users {
-			all = append(all, &seating.Player{User: user, Type: m.teams[i]})
+			all = append(all, &seating.Player{User: user, Type: m.teams[i], Details: t.detailsOf(user)})
 		}
 	}
 	return all
 }
 
+// rulesOf returns the rules for the lobby of a match. A game with teams needs all of its players, because it would be
+// uneven otherwise. Any other game needs as many as the pool would ever match.
+func (p *Pool) rulesOf(m candidate) *seating.MatchRules {
+	rules := &seating.MatchRules{
+		PlayerOwned: p.Owner == "player", ReadyMs: p.ReadyMs, Size: uint32(players(m.tickets)),
+		FixedTeams: slices.ContainsFunc(m.teams, func(team string) bool { return team != "" }),
+	}
+	if !rules.FixedTeams {
+		rules.Size = min(rules.Size, uint32(math.Ceil(p.Min.Last)))
+	}
+	shared := parseAttributes(m.tickets[0].Ticket.Attributes)
+	maps.DeleteFunc(shared, func(name string, _ any) bool { return !slices.Contains(p.Equal, name) })
+	rules.Attributes = shared.String()
+	return rules
+}
+
+// detailsOf returns what the backend and the game server learn about one user of a ticket. The user's own attributes
+// replace the party's, except for those that the backend has set.
+func (t *ticket) detailsOf(user string) *wire.MatchPlayer {
+	details := &wire.MatchPlayer{Ticket: t.Ticket.Id, Party: t.Ticket.Party, Attributes: t.Ticket.Attributes}
+	for _, m := range t.Ticket.Members {
+		if m.User != user {
+			continue
+		}
+		all := parseAttributes(t.Ticket.Attributes)
+		if maps.Copy(all, parseAttributes(m.Attributes)); t.Request.GetTrusted() {
+			maps.Copy(all, parseAttributes(t.Request.Attributes))
+		}
+		details.Attributes = all.String()
+	}
+	return details
+}
+
 // applyMatchNews applies a message from the lobby of a match.
 func (s *step) applyMatchNews(n *seating.MatchNews) {
 	out := func(user string) bool { return slices.Contains(n.Out, user) }
-	for _, t := range s.byRoom[s.in.From] {
+	for _, t := range slices.Clone(s.byRoom[s.in.From]) {
 		switch {
+		case t.removed: // its user has joined the party of a ticket that was requeued before it
 		case n.What == seating.MatchNews_OPEN:
 			s.setState(t, matched)
 		case n.What == seating.MatchNews_COMPLETE:
@@ -44,9 +82,8 @@ func (s *step) applyMatchNews(n *seating.MatchNews) {
 			s.endTicket(t, failed)
 		case slices.ContainsFunc(t.Ticket.Users, out):
 			s.endTicket(t, declined)
-		default: // the ticket keeps its place in the queue
-			t.Ticket.Room, t.Ticket.Region, t.Ticket.Type, t.Lease, t.LeasedUntil = "", "", "", 0, 0
-			s.setState(t, waiting)
+		default:
+			s.requeue(t)
 		}
 	}
 	if n.What != seating.MatchNews_OPEN {

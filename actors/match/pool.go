@@ -29,6 +29,10 @@ type Pool struct {
 	WidenMs int64 // the time in which each Span goes from its first value to its last
 	Outside bool  // only an external matcher creates matches
 
+	KeepOffline bool   // tickets do not depend on their users being connected
+	Owner       string // "player" if a player owns the lobby of a match, "none", or "" for the default
+	ReadyMs     int64  // how long matched players have to get ready; 0 for no limit
+
 	lobby *wire.LobbySettings // the kind's default settings
 }
 
@@ -48,6 +52,7 @@ func (s Span) at(part float64) float64 { return s.First + (s.Last-s.First)*part 
 const (
 	maxPlayers = 200
 	maxWiden   = 3_600_000
+	maxReady   = 3_600_000
 )
 
 // Pools parses the setting `pools`, a list of pool:rule=value. kinds has the default settings of each room kind.
@@ -110,9 +115,21 @@ func (p *Pool) setRule(rule, value string) (err error) {
 		if p.Outside = value == "outside"; !p.Outside && value != "builtin" {
 			err = errors.New("must be builtin or outside")
 		}
+	case "offline":
+		if p.KeepOffline = value == "keep"; !p.KeepOffline && value != "end" {
+			err = errors.New("must be end or keep")
+		}
+	case "owner":
+		if p.Owner = value; value != "none" && value != "player" {
+			err = errors.New("must be none or player")
+		}
+	case "ready_ms":
+		var ms int
+		ms, err = parseCount(value, maxReady)
+		p.ReadyMs = int64(ms)
 	default:
 		err = errors.New("unknown rule; valid rules: " +
-			"kind, max, min, team, equal, near, client, region, ping, widen_ms, matcher")
+			"kind, max, min, team, equal, near, client, region, ping, widen_ms, matcher, offline, owner, ready_ms")
 	}
 	return err
 }
@@ -156,6 +173,10 @@ func (p *Pool) check() error {
 		return fmt.Errorf("min: must be at most max (%d), and a range must not increase", p.Max)
 	case p.Max%p.teams() != 0:
 		return fmt.Errorf("max: %d players cannot be split into %d equal teams", p.Max, p.teams())
+	case p.Owner == "none" && p.lobby.Server == "owner":
+		return fmt.Errorf("owner: must be player, because games of the kind %s run on the owner's device", p.Kind)
+	case p.Owner == "player" && (p.lobby.Owner == "none" || p.lobby.Owner == "server"):
+		return fmt.Errorf("owner: cannot be player, because the kind %s has lobby.owner=%s", p.Kind, p.lobby.Owner)
 	}
 	for _, name := range p.Client {
 		if !slices.Contains(p.attributes(), name) && !p.Outside {

@@ -26,6 +26,7 @@ type queue struct {
 	byRoom     map[string][]*ticket // the tickets of each match
 	pending    int                  // tickets without a state
 	rejections seating.Rejections
+	started    bool // it has had a step since it was restored
 
 	scan                scan
 	scannedAt, nextScan int64 // the last and the next scan of all tickets, in Unix ms
@@ -37,19 +38,27 @@ type ticket struct {
 	counted int  // its players, if they count towards ticketList.waiting
 	planned bool // it has not changed since the last search
 	removed bool
+
+	inherited bool  // it was restored from its row, and recheckTicket has not run yet
+	heldUntil int64 // see holdAfterOpen
 }
 
 func (t *ticket) size() int { return len(t.Ticket.Users) }
 
+// unassigned reports whether a ticket is waiting, and belongs to no match or lease.
+func (t *ticket) unassigned(now int64) bool {
+	return t.Ticket.State == waiting && t.Ticket.Room == "" && t.LeasedUntil <= now
+}
+
 // matchable reports whether a ticket can be put into a match.
 func (t *ticket) matchable(now int64) bool {
-	return t.Ticket.State == waiting && t.Ticket.Room == "" && t.LeasedUntil <= now
+	return t.unassigned(now) && t.Ticket.Paused == "" && len(t.Awaited) == 0 && t.heldUntil <= now
 }
 
 func ticketRow(id uint64) core.Row { return core.Row{Kind: 'Q', Offset: id} }
 
 // Queues returns the kind of the actor that holds the tickets of one of the pools. Its ID is the pool's name, its
-// Input.Env a *seating.Party, and its Output.Effects a *Effects.
+// Input.Env a *QueueEnv, and its Output.Effects a *Effects.
 func Queues(pools map[string]*Pool) *kernel.Kind {
 	return &kernel.Kind{
 		Name: seating.QueueKind, ByRoom: true, Messages: []proto.Message{&seating.Message{}},
@@ -59,9 +68,17 @@ func Queues(pools map[string]*Pool) *kernel.Kind {
 	}
 }
 
+// QueueEnv is the Input.Env of a queue.
+type QueueEnv struct {
+	Party  seating.Party
+	Opened int64 // when the shard opened in its current term, in Unix ms
+}
+
 // Effects is the Output.Effects of a queue and of a seats actor.
 type Effects struct {
-	Tickets         []*wire.Ticket // the tickets that have changed, for events and metrics
+	Tickets         []*wire.Ticket // the tickets whose state has changed, for events and metrics
+	Updated         []*wire.Ticket // the waiting tickets that have changed otherwise
+	Attended        bool           // the user has a ticket that needs them to be connected
 	GroupViolations int            // how often a user had more seats or tickets than the group allows; must be 0
 }
 
@@ -124,12 +141,20 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 	q.Touch(now, in)
 	s := &step{queue: q, now: now.UnixMilli(), in: in, out: &out}
 	out.Effects = &s.effects
+	if !q.started {
+		q.started = true
+		s.holdInheritedTickets()
+	}
 	numbers := q.head.Numbers
 	switch m, _ := in.Message.(*seating.Message); {
 	case in.Command != nil:
 		out.Reply = kernel.Deduplicate(s.now, in, rows, &out, s.applyCommand, s.answerRetry)
 	case m.GetVerdict() != nil:
 		s.applyVerdict(m.GetVerdict())
+	case m.GetPause() != nil:
+		s.applyPause(m.GetPause())
+	case m.GetRoster() != nil:
+		s.applyRoster(m.GetRoster())
 	case m.GetMatchNews() != nil:
 		s.applyMatchNews(m.GetMatchNews())
 	case in.Timer && s.now >= q.nextScan:

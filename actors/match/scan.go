@@ -52,6 +52,9 @@ func (s *step) checkTickets() bool {
 		if !t.removed {
 			s.expireTicket(t)
 		}
+		if !t.removed && t.inherited {
+			s.recheckTicket(t)
+		}
 		if !t.removed && t.matchable(s.now) {
 			s.reviewUnmatchable(t)
 		}

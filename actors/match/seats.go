@@ -23,8 +23,8 @@ type seatsActor struct {
 	user string
 }
 
-// UserSeats is the kind of the actor that holds a user's seats and tickets. Its ID is the user's, and its
-// Output.Effects is a *Effects.
+// UserSeats is the kind of the actor that holds a user's seats and tickets. Its ID is the user's, its Input.Env a
+// *SeatsEnv, and its Output.Effects a *Effects.
 var UserSeats = &kernel.Kind{
 	Name: seating.SeatsKind, Messages: []proto.Message{&seating.Message{}},
 	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &seatsActor{user: user} },
@@ -88,6 +88,7 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 		s.handleFreed(update)
 	}
 	s.updateParties()
+	s.reviewTickets(kernel.EnvOf[SeatsEnv](in).Connection)
 	return out
 }
 
@@ -150,9 +151,17 @@ func (s *seatsStep) handleTaken(update hold) {
 			s.sendVerdict(o, &seating.Verdict{What: seating.Verdict_REPLACED})
 		}
 	}
-	h.Stage, h.Ticket = seating.Holding_TAKEN, update.Ticket
+	isNewSeat := h.Stage != seating.Holding_TAKEN && h.Ticket == nil
+	h.Stage, h.Ticket, h.Attended, h.Running = seating.Holding_TAKEN, update.Ticket, update.Attended, update.Running
 	s.storeHold(h)
-	s.publishTicket(update.Ticket)
+	switch {
+	case isNewSeat:
+		s.endOlderTickets(h)
+	case update.Recheck:
+		h.Paused = unreported
+	default:
+		s.publishTicket(update.Ticket)
+	}
 	s.checkLimit(h)
 }
 
@@ -200,7 +209,7 @@ func (s *seatsStep) updateParties() {
 func (s *seatsStep) eraseUser() {
 	for _, h := range slices.Clone(s.all) {
 		if s.deleteHold(h); h.Ticket != nil {
-			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT})
+			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT, Reason: left})
 		}
 	}
 }

@@ -21,12 +21,15 @@ const (
 
 // The reasons for the end of a ticket.
 const (
-	joined   = "joined"
-	left     = "left"
-	declined = "declined"
-	expired  = "expired"
-	replaced = "replaced"
-	failed   = "failed"
+	joined       = "joined"
+	left         = "left"
+	declined     = "declined"
+	expired      = "expired"
+	replaced     = "replaced"
+	failed       = "failed"
+	offline      = "offline"
+	seated       = "seated"
+	partyChanged = "party"
 )
 
 const (
@@ -35,7 +38,7 @@ const (
 	defaultTTL = 300_000 // ms
 )
 
-// handleJoin creates a ticket for the caller or their party. The reply waits until the ticket is granted.
+// handleJoin creates or updates the ticket of the caller or their party. The reply waits until the ticket is granted.
 func (s *step) handleJoin(m *wire.QueueJoin) kernel.Reply {
 	if r, known := s.rejections[s.in.User]; known && s.in.Resumed {
 		return r
@@ -49,46 +52,41 @@ func (s *step) handleJoin(m *wire.QueueJoin) kernel.Reply {
 			return r
 		}
 		t = s.byUser[s.in.User]
+	} else if !s.in.Resumed {
+		if r := s.updateRequest(t, m); !r.OK() {
+			return r
+		}
 	}
 	s.out.Wait = t.Ticket.State == ""
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: publicTicket(t)}}}
 }
 
 func (s *step) createTicket(m *wire.QueueJoin) kernel.Reply {
-	users := kernel.EnvOf[seating.Party](s.in).With(s.in.User)
-	all, badAttributes := s.pool.attributesOf(users, m.Attributes, s.in.Backend)
-	pings, badRegions := s.pool.regionsOf(m.Regions)
-	switch bad := cmp.Or(badAttributes, badRegions); {
-	case bad != nil:
-		return kernel.Reject(core.BadRequest, "queue.join.%v", bad)
-	case len(users) > s.pool.teamSize():
-		return kernel.Reject(core.Full, "the pool accepts parties of at most %d", s.pool.teamSize())
+	request := s.mergeRequest(&Request{TtlMs: defaultTTL, Until: uint64(s.now + defaultTTL)}, m)
+	roster := rosterOf(s.in)
+	derived, r := s.pool.deriveTicket(request, roster)
+	switch {
+	case !r.OK():
+		return r
 	case s.tickets.len() >= maxTickets:
 		return kernel.Reject(core.Limit, "a pool can have at most %d tickets", maxTickets)
 	case s.pending >= maxPending:
 		return kernel.Reject(core.Busy, "too many users are waiting to join")
 	}
-	t := &ticket{Entry: Entry{Ticket: &wire.Ticket{
-		Pool: s.name, Party: m.Party, Attributes: all.String(), Regions: pings.String(), Members: membersOf(users),
-		Since: uint64(s.now), Until: uint64(s.now) + cmp.Or(m.TtlMs, defaultTTL),
-	}}}
-	for _, u := range users {
-		if s.byUser[u.User] != nil && !m.Switch {
-			return seating.RejectElsewhere(u.User, "pool", s.name)
-		}
-		t.Ticket.Users = append(t.Ticket.Users, u.User)
-	}
-	for _, user := range t.Ticket.Users {
-		if old := s.byUser[user]; old != nil {
-			s.withdrawTicket(old, replaced)
+	for _, user := range derived.Users {
+		if s.byUser[user] != nil && !m.Switch {
+			return seating.RejectElsewhere(user, "pool", s.name)
 		}
 	}
-	t.Ticket.Id, t.Awaited, t.traits = s.nextNumber(), slices.Clone(t.Ticket.Users), s.pool.traitsOf(t.Ticket)
-	t.Ticket.Unmatchable = s.pool.whyUnmatchable(t)
+	t := &ticket{Entry: Entry{
+		Ticket:  &wire.Ticket{Id: s.nextNumber(), Pool: s.name, Party: m.Party, Since: uint64(s.now)},
+		Request: request, Roster: roster,
+	}}
+	s.assignTicket(t, derived, m.Switch)
 	s.index(t)
 	s.rejections.Clear(t.Ticket.Users)
 	s.storeTicket(t)
-	s.sendHolding(t, &seating.Holding{Group: s.pool.Group, Max: 1, Switch: m.Switch})
+	s.sendSubscription(t, false)
 	return kernel.Reply{}
 }
 
@@ -104,21 +102,33 @@ func (s *step) applyVerdict(v *seating.Verdict) {
 			return // a restore can repeat a grant
 		}
 		t.Awaited = slices.DeleteFunc(t.Awaited, func(user string) bool { return user == s.in.From })
-		if len(t.Awaited) == 0 {
+		if len(t.Awaited) == 0 && t.Ticket.State == "" {
 			s.pending--
 			s.setState(t, waiting)
 		} else {
 			s.storeTicket(t)
+			s.scheduleScan()
 		}
 	case seating.Verdict_REPLACED:
 		s.withdrawTicket(t, replaced)
 	case seating.Verdict_LEFT:
-		if t.Ticket.State != matched { // a matched party is leaving its lobby for the match
-			s.withdrawTicket(t, left)
-		}
+		s.applyDeparture(t, v)
 	default:
 		s.rejections.Record(t.Ticket.Users, s.in.From, "pool", v)
-		s.endTicket(t, failed)
+		s.withdrawTicket(t, partyChanged) // only a party's new member can be rejected once the ticket has a state
+	}
+}
+
+// applyDeparture ends a ticket that one of its users can no longer use.
+func (s *step) applyDeparture(t *ticket, v *seating.Verdict) {
+	switch {
+	case v.Reason == "" && t.Ticket.State == matched: // a party may be leaving its lobby for the match; see requeue
+	case v.Reason == seated && v.Holder == t.Ticket.Room:
+	default:
+		if v.Reason == offline && t.Ticket.State == "" {
+			s.rejections.Record(t.Ticket.Users, s.in.From, "pool", v)
+		}
+		s.withdrawTicket(t, cmp.Or(v.Reason, left))
 	}
 }
 
@@ -136,7 +146,7 @@ func (s *step) handleLeave() kernel.Reply {
 // expireTicket ends a ticket whose time is over. A match or a lease has its own timeout instead.
 func (s *step) expireTicket(t *ticket) {
 	late := t.Ticket.State == "" && s.now >= int64(t.Ticket.Since)+seating.PendingMs
-	if late || t.matchable(s.now) && s.now >= int64(t.Ticket.Until) {
+	if late || t.unassigned(s.now) && s.now >= int64(t.Ticket.Until) {
 		s.endTicket(t, expired)
 	}
 }
@@ -164,6 +174,7 @@ func (s *step) endTicket(t *ticket, reason string) {
 	}
 	s.out.Writes = append(s.out.Writes, core.Put{Row: ticketRow(t.Ticket.Id)})
 	s.sendHolding(t, &seating.Holding{Stage: seating.Holding_FREED})
+	s.sendSubscription(t, true)
 }
 
 // setState stores a ticket's new state and notifies its users.
@@ -187,7 +198,7 @@ func (s *step) reportTicket(t *ticket) {
 }
 
 func (s *step) sendHolding(t *ticket, h *seating.Holding) {
-	h.Number, h.Ticket = t.Ticket.Id, publicTicket(t)
+	h.Number, h.Ticket, h.Attended = t.Ticket.Id, publicTicket(t), s.attended(t)
 	for _, user := range t.Ticket.Users {
 		s.out.Send(seating.SeatsKind, user, &seating.Message{What: &seating.Message_Hold{Hold: h}})
 	}
@@ -199,6 +210,8 @@ func publicTicket(t *ticket) *wire.Ticket {
 	m := proto.CloneOf(t.Ticket)
 	if m.Attributes, m.Regions, m.Members = "", "", nil; m.State == waiting {
 		m.Room, m.Region, m.Type = "", "", ""
+	} else {
+		m.Paused = ""
 	}
 	return m
 }

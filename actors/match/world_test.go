@@ -31,6 +31,10 @@ type world struct {
 	tokens  map[string]string         // attributes, by user
 	pushed  map[string][]*wire.Ticket // by user
 
+	connections map[string]Connection // by user
+	opened      int64                 // of the queues' shard
+	hook        bool                  // a launch hook is configured
+
 	here  func(user string) bool // in any lobby; nil: not known
 	bug   func(a *actor, in *kernel.Input, out *kernel.Output)
 	watch func(a *actor, in *kernel.Input, out *kernel.Output)
@@ -65,7 +69,7 @@ const stays = `"grace_ms":9007199254740991,"owner":"manual"`
 func newWorld(pools ...string) *world {
 	w := &world{
 		now: time.UnixMilli(1_800_000_000_000), actors: map[name]*actor{}, kinds: map[string]*wire.RoomSettings{},
-		tokens: map[string]string{}, pushed: map[string][]*wire.Ticket{},
+		tokens: map[string]string{}, pushed: map[string][]*wire.Ticket{}, connections: map[string]Connection{},
 	}
 	for kind, lobby := range map[string]string{
 		"game":  `"group":"game","capacity":4`,
@@ -131,9 +135,15 @@ func (a *actor) kill() { a.core, a.waiting = nil, nil }
 
 func (w *world) step(to name, c *call) {
 	a := w.wake(to)
-	if c.in.Env = &c.party; to.kind == seating.LobbyKind {
+	switch to.kind {
+	case seating.QueueKind:
+		c.in.Env = &QueueEnv{Party: c.party, Opened: w.opened}
+	case seating.SeatsKind:
+		c.in.Env = &SeatsEnv{Connection: w.connections[to.id]}
+	default:
 		env := &lobby.Env{Party: c.party}
 		c.in.Env, env.Defaults, env.World.Here = env, w.kinds[wire.KindOf(to.id)], w.here
+		env.World.Hook = w.hook
 	}
 	out := a.core.Step(w.now, &c.in, a.rows)
 	if w.bug != nil {

@@ -24,6 +24,15 @@ func (u *User) ActiveUntil() (until int64) {
 	return until
 }
 
+// Connection reports whether the user has a session that is connected, and one that is in its grace period.
+func (u *User) Connection() (connected, grace bool) {
+	for i := range u.sessions {
+		phase := u.sessions[i].phase()
+		connected, grace = connected || phase == live, grace || phase == inGrace
+	}
+	return connected, grace
+}
+
 // DND reports that the user does not want to be disturbed, whether or not others see that.
 func (u *User) DND(now int64) bool {
 	claims := slices.DeleteFunc(slices.Clone(u.claims()), func(c claim) bool { return c.until != 0 && c.until <= now })

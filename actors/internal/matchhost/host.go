@@ -32,29 +32,45 @@ type TicketStats struct {
 	Tickets [len(ticketChanges)]atomic.Uint64 // in the order of TicketChanges
 }
 
-var ticketChanges = [...]string{"waiting", "matched", "joined", "left", "declined", "expired", "replaced", "failed"}
+var ticketChanges = [...]string{
+	"waiting", "matched", "joined", "left", "declined", "expired", "replaced", "failed", "offline", "seated", "party",
+	"updated",
+}
 
-// TicketChanges returns the labels of Tickets: a new state, or the reason why a ticket has ended.
+// TicketChanges returns the labels of Tickets: a new state, the reason why a ticket has ended, or "updated".
 func (*TicketStats) TicketChanges() []string { return ticketChanges[:] }
 
 type host struct {
-	cfg   *Config
-	users *presencehost.Host
-	seats *shard.DurableKind
+	cfg       *Config
+	shard     *shard.Shard
+	users     *presencehost.Host
+	seats     *shard.DurableKind
+	attendees map[core.Key]*attendee
 }
 
 // Register adds matchmaking to a shard.
 func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
-	h := &host{cfg: cfg, users: users}
+	h := &host{cfg: cfg, shard: s, users: users}
 	h.seats = shard.RegisterDurable(s, shard.DurableSpec{
-		Kind: match.UserSeats, Owner: wire.CommandSpec_SEATS, Urgent: true, Finish: h.finishSeats})
+		Kind: match.UserSeats, Owner: wire.CommandSpec_SEATS, Urgent: true, Finish: h.finishSeats,
+		Prepare: func(step *shard.DurableStep, now time.Time) {
+			step.In.Env = &match.SeatsEnv{Connection: h.connectionOf(step.Key, now)}
+		},
+	})
 	shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: match.Queues(cfg.Pools), Owner: wire.CommandSpec_QUEUE, Urgent: true, Propose: h.recordTickets,
 		Admit: func(_ core.Key, in *kernel.Input) (link.Code, string) {
 			return s.Storage.Admit(DiskNeed(in.Command))
 		},
-		Prepare: func(step *shard.DurableStep, _ time.Time) { step.In.Env = new(lobbyhost.PartyOf(step)) },
+		Prepare: func(step *shard.DurableStep, _ time.Time) {
+			opened, _ := s.Opened()
+			step.In.Env = &match.QueueEnv{Party: lobbyhost.PartyOf(step), Opened: opened.UnixMilli()}
+		},
 	})
+	s.On.Start.Add(h.loadAttendees)
+	s.On.Stop.Add(func() { h.attendees = nil })
+	s.On.Second.Add(h.checkAttendees)
+	users.On.Stepped.Add(h.checkAttendee)
 	users.On.Erased.Add(h.eraseSeats)
 }
 
@@ -69,20 +85,31 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 
 func (h *host) finishSeats(step *shard.DurableStep, _ *link.Acted) func() {
 	h.cfg.GroupViolations.Add(uint64(kernel.EffectsOf[match.Effects](&step.Out).GroupViolations))
+	h.trackAttendee(step)
 	return h.users.Publisher(step.Key, step.Pushes())
 }
 
 // recordTickets counts a queue's changed tickets. They are also events if the entries of the pool's lobbies are.
 func (h *host) recordTickets(step *shard.DurableStep, p *shard.Proposal, now time.Time) {
-	for _, t := range kernel.EffectsOf[match.Effects](&step.Out).Tickets {
-		h.cfg.Stats.Tickets[slices.Index(ticketChanges[:], cmp.Or(t.Reason, t.State))].Add(1)
+	record := func(t *wire.Ticket, change string) {
+		h.cfg.Stats.Tickets[slices.Index(ticketChanges[:], change)].Add(1)
 		if pool := h.cfg.Pools[step.Key.User]; pool != nil && h.cfg.HasEvents(pool.Kind) {
 			p.AddEvent(core.Key{App: step.Key.App, User: t.Users[0]}, "queue.ticket", now, string(t.AppendJSON(nil)))
 		}
 	}
+	effects := kernel.EffectsOf[match.Effects](&step.Out)
+	for _, t := range effects.Tickets {
+		record(t, cmp.Or(t.Reason, t.State))
+	}
+	for _, t := range effects.Updated {
+		record(t, "updated")
+	}
 }
 
 func (h *host) eraseSeats(p *shard.Proposal, k core.Key, _ bool, now time.Time) {
+	if a := h.attendees[k]; a != nil { // the erasure ends the ticket, not the loss of the sessions
+		a.presumed = now.Add(h.users.Config().Presume)
+	}
 	if match.Holds(h.seats.Rows(k)) {
 		erased := &seating.Message{What: &seating.Message_Erased{Erased: true}}
 		p.AddMessage(conversationshost.List(k), h.seats.Actor(k), erased, now)

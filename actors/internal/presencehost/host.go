@@ -103,6 +103,14 @@ func (h *Host) State() *presence.Shard { return h.state }
 // Config returns the rules of presence.
 func (h *Host) Config() *presence.Config { return h.cfg.Presence }
 
+// Connection is presence.User.Connection. It reads no rows, because a user with sessions is always active.
+func (h *Host) Connection(k core.Key) (connected, inGrace bool) {
+	if u := h.users.Get(k); u != nil {
+		return u.state.Connection()
+	}
+	return false, false
+}
+
 func (h *Host) start(start shard.Start, _ time.Time) {
 	if start.NewTerm {
 		h.version, h.untold, h.records = 0, false, records{host: h}

@@ -65,7 +65,11 @@ func (s *Step) RequestSeats(
 	for i, w := range wants {
 		requests[i].Number, requests[i].Among = s.head.Reservations, uint32(len(wants))
 		s.seats[w.User].Reservation, users = requests[i], append(users, w.User)
-		s.queueHolding(w.User, &Holding{Group: s.Settings.Group, Max: limit, Switch: switches})
+		holding := &Holding{Group: s.Settings.Group, Max: limit, Switch: switches}
+		if requests[i].Reserved != nil {
+			holding.Pool = s.head.Match.GetPool()
+		}
+		s.queueHolding(w.User, holding)
 	}
 	return users, kernel.Reply{}
 }
@@ -152,9 +156,30 @@ func (s *Step) grantSeats(users []string) Decided {
 		seat.Shown.State, seat.Shown.Until = Taken, 0
 		s.dropPass(&s.invites, user, seated)
 		s.markChanged(user, "")
-		s.queueHolding(user, &Holding{Stage: Holding_TAKEN})
+		s.queueTaken(user)
 	}
 	return d
+}
+
+func (s *Step) queueTaken(user string) {
+	s.queueHolding(user, &Holding{Stage: Holding_TAKEN, Running: s.Running() && s.isPlayer(user)})
+}
+
+// reportRunning notifies the members' seats actors when they start or stop playing a game, which pauses their tickets.
+func (s *Step) reportRunning() {
+	var users []string
+	switch running := s.Running(); {
+	case s.Settings.Group == "":
+	case running != s.head.Running:
+		users, s.head.Running, s.headDirty = s.users(), running, true
+	case running:
+		users = s.moved
+	}
+	for _, user := range users {
+		if s.IsMember(user) && s.seats[user].Reservation != nil {
+			s.queueTaken(user)
+		}
+	}
 }
 
 // abandonPending releases a pending seat. The user keeps their invite and any earlier reservation, so they can join

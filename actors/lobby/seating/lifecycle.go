@@ -83,6 +83,10 @@ func (s *Step) compensateOutage() {
 	by := min(s.World.Outage, maxOutage)
 	life.Ends, life.Shown.Until = postpone(life.Ends, by), postpone(life.Shown.Until, by)
 	for _, user := range s.users() {
+		if shown := s.seats[user].Shown; shown.ReadyBy != 0 {
+			shown.ReadyBy = postpone(shown.ReadyBy, max(by, failoverGrace))
+			s.markChanged(user, "")
+		}
 		switch seat := s.seats[user]; {
 		case seat.Shown.State == Taken:
 			s.markAbsent(user, max(s.Now, s.World.Opened+failoverGrace))
@@ -114,10 +118,14 @@ func (s *Step) Settle(owner string) string {
 		s.trackPresence(user)
 	}
 	for _, user := range s.moved {
-		s.unready(user)
+		if s.unready(user); s.head.Rules.GetFixedTeams() { // otherwise players could postpone it themselves
+			s.restartReadyDeadline(user)
+		}
 	}
 	owner = s.settleOwner(owner)
 	s.settlePhase()
+	s.settleReadyDeadlines()
+	s.reportRunning()
 	s.settleEmpty()
 	s.settled = s.Now
 	return owner

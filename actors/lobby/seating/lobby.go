@@ -154,16 +154,24 @@ func (l *Lobby) usersWith(is func(user string, seat *Seat) bool) (all []string) 
 func (s *Step) Deadline() int64 {
 	at := s.lifecycleDeadline()
 	for _, seat := range s.seats {
-		at = core.Earlier(at, int64(seat.Shown.Until))
+		at = core.Earlier(at, s.expiryOf(seat))
 	}
 	return core.Earlier(at, core.Earlier(s.invites.deadline(), s.waitlist.deadline()))
+}
+
+// expiryOf returns when a seat is freed unless something changes, or 0.
+func (s *Step) expiryOf(seat *Seat) int64 {
+	if seat.Shown.Ready || s.Running() {
+		return int64(seat.Shown.Until)
+	}
+	return core.Earlier(int64(seat.Shown.Until), int64(seat.Shown.ReadyBy))
 }
 
 // Expire frees the seats, invites and waitlist places whose time is over.
 func (s *Step) Expire() {
 	s.expirePasses(&s.invites)
 	s.expirePasses(&s.waitlist)
-	over := func(_ string, seat *Seat) bool { return seat.Shown.Until != 0 && int64(seat.Shown.Until) <= s.Now }
+	over := func(_ string, seat *Seat) bool { return s.expiryOf(seat) != 0 && s.expiryOf(seat) <= s.Now }
 	for _, user := range s.usersWith(over) {
 		s.FreeSeat(user, Timeout)
 	}

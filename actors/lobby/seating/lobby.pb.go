@@ -40,9 +40,8 @@ type Head struct {
 	Life          *Life                  `protobuf:"bytes,30,opt,name=life,proto3" json:"life,omitempty"`
 	Backfill      *Backfill              `protobuf:"bytes,85,opt,name=backfill,proto3" json:"backfill,omitempty"` // absent unless the match's pool refills it
 	Rules         *MatchRules            `protobuf:"bytes,90,opt,name=rules,proto3" json:"rules,omitempty"`
-	Subscriptions []*Subscription        `protobuf:"bytes,91,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`                     // for a party: its tickets, oldest first
-	RosterDigest  uint64                 `protobuf:"fixed64,92,opt,name=roster_digest,json=rosterDigest,proto3" json:"roster_digest,omitempty"` // of the Roster that they were sent last
-	Running       bool                   `protobuf:"varint,93,opt,name=running,proto3" json:"running,omitempty"`                                // Holding.running, as the players' seats actors were last sent it
+	Subscriptions []*Subscription        `protobuf:"bytes,91,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"` // for a party: its tickets, oldest first
+	Running       bool                   `protobuf:"varint,92,opt,name=running,proto3" json:"running,omitempty"`            // Holding.running, as the players' seats actors were last sent it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -173,13 +172,6 @@ func (x *Head) GetSubscriptions() []*Subscription {
 		return x.Subscriptions
 	}
 	return nil
-}
-
-func (x *Head) GetRosterDigest() uint64 {
-	if x != nil {
-		return x.RosterDigest
-	}
-	return 0
 }
 
 func (x *Head) GetRunning() bool {
@@ -347,7 +339,7 @@ var File_actors_lobby_seating_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\n" +
-	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\xbe\x04\n" +
+	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\x99\x04\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
 	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
@@ -362,9 +354,8 @@ const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\x04life\x18\x1e \x01(\v2\x12.muster.lobby.LifeR\x04life\x122\n" +
 	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\x12.\n" +
 	"\x05rules\x18Z \x01(\v2\x18.muster.lobby.MatchRulesR\x05rules\x12@\n" +
-	"\rsubscriptions\x18[ \x03(\v2\x1a.muster.lobby.SubscriptionR\rsubscriptions\x12#\n" +
-	"\rroster_digest\x18\\ \x01(\x06R\frosterDigest\x12\x18\n" +
-	"\arunning\x18] \x01(\bR\arunning\"\xe9\x01\n" +
+	"\rsubscriptions\x18[ \x03(\v2\x1a.muster.lobby.SubscriptionR\rsubscriptions\x12\x18\n" +
+	"\arunning\x18\\ \x01(\bR\arunning\"\xe9\x01\n" +
 	"\x04Seat\x12%\n" +
 	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
 	"\x04self\x18\x14 \x01(\tR\x04self\x12\x12\n" +

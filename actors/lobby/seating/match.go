@@ -1,7 +1,10 @@
 package seating
 
 import (
+	"cmp"
 	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -29,8 +32,33 @@ func (s *Step) ReserveMatch(m *Match) kernel.Reply {
 	r := s.GiveSeats(wantsOf(m.Players), Reserved, s.Now+DefaultHoldMs)
 	if r.OK() {
 		s.head.Match, s.head.Awaited = m.Shown, s.users()
+		s.head.Rules = cmp.Or(proto.CloneOf(m.Rules), &MatchRules{})
+		s.storeDetails(m.Players)
 	}
 	return r
+}
+
+// storeDetails stores the details of players who have just been given seats. They are deleted with the seats.
+func (s *Step) storeDetails(players []*Player) {
+	for _, p := range players {
+		s.seats[p.User].Details = p.Details
+	}
+}
+
+// MatchDetails returns what the backend knows about the lobby's match, or nil if no queue has created the lobby.
+func (l *Lobby) MatchDetails() *wire.MatchDetails {
+	if l.head.Match == nil {
+		return nil
+	}
+	details := &wire.MatchDetails{
+		Pool: l.head.Match.Pool, Region: l.head.Match.Region, Attributes: l.head.Rules.GetAttributes(),
+	}
+	for _, user := range l.usersWith(func(_ string, seat *Seat) bool { return seat.Details != nil }) {
+		player := proto.CloneOf(l.seats[user].Details)
+		player.User, player.Type = user, l.seats[user].Shown.Type
+		details.Players = append(details.Players, player)
+	}
+	return details
 }
 
 // AwaitedPlayers returns the players of a match until all have joined, and the pool that matched them.
@@ -63,4 +91,65 @@ func (s *Step) DeclineMatch(users []string) {
 			s.FreeSeat(user, Left)
 		}
 	}
+}
+
+// PoolForbidsMove reports whether a member's own move would change the sides of a match that no player controls.
+func (s *Step) PoolForbidsMove(w Want) bool {
+	from := s.seats[w.User].GetShown().GetType()
+	return s.head.Rules != nil && s.ownerless() && w.Type != from &&
+		(s.head.Rules.FixedTeams || w.Type == wire.Spectator || from == wire.Spectator)
+}
+
+// lacksPlayers reports whether a match that no player controls has too few users that count. The setting min_ready
+// overrides the pool's number.
+func (s *Step) lacksPlayers(counts func(user string) bool) bool {
+	missing := int(s.head.Rules.GetSize())
+	if missing == 0 || !s.ownerless() || s.Settings.GetMinReady() != 0 {
+		return false
+	}
+	for user := range s.seats {
+		if counts(user) {
+			missing--
+		}
+	}
+	return missing > 0
+}
+
+// hasReadyDeadline reports whether the players of a match must get ready in time. That applies from when all have
+// joined until the first game starts.
+func (l *Lobby) hasReadyDeadline() bool {
+	return l.head.Rules.GetReadyMs() != 0 && !l.head.Rules.Played && l.head.Match.Complete
+}
+
+// settleReadyDeadlines gives each player of a match one deadline. Getting ready does not clear it, so a player cannot
+// delay the game by stopping the countdown again and again.
+func (s *Step) settleReadyDeadlines() {
+	if s.head.Rules.GetReadyMs() == 0 {
+		return
+	}
+	wrong := func(user string, seat *Seat) bool {
+		return (seat.Shown.ReadyBy != 0) != (s.hasReadyDeadline() && s.isPlayer(user))
+	}
+	for _, user := range s.usersWith(wrong) {
+		if shown := s.seats[user].Shown; shown.ReadyBy == 0 {
+			shown.ReadyBy = uint64(s.Now + s.head.Rules.ReadyMs)
+		} else {
+			shown.ReadyBy = 0
+		}
+		s.markChanged(user, "")
+	}
+}
+
+// restartReadyDeadline gives a player the full time again, after a change that they must agree to.
+func (s *Step) restartReadyDeadline(user string) {
+	if shown := s.seats[user].GetShown(); shown.GetReadyBy() != 0 {
+		shown.ReadyBy = uint64(s.Now + s.head.Rules.ReadyMs)
+		s.markChanged(user, "")
+	}
+}
+
+// MatchFailed reports whether a match with a ready deadline has lost a player whom its pool does not replace.
+func (s *Step) MatchFailed() bool {
+	return s.hasReadyDeadline() && s.head.Backfill == nil && !s.Running() &&
+		s.lacksPlayers(func(user string) bool { return s.seats[user].Shown.Type != wire.Spectator })
 }

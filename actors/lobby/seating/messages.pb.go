@@ -200,7 +200,7 @@ type Holding struct {
 	Attended      bool                   `protobuf:"varint,90,opt,name=attended,proto3" json:"attended,omitempty"` // for a ticket: it needs its users to be connected
 	Running       bool                   `protobuf:"varint,91,opt,name=running,proto3" json:"running,omitempty"`   // for a seat: the user is a player in a game that is being launched or played
 	Pool          string                 `protobuf:"bytes,92,opt,name=pool,proto3" json:"pool,omitempty"`          // for a seat: the pool whose match had reserved it
-	Recheck       bool                   `protobuf:"varint,93,opt,name=recheck,proto3" json:"recheck,omitempty"`   // for a ticket: the queue may have missed a Pause, and asks for the current one
+	Recheck       bool                   `protobuf:"varint,93,opt,name=recheck,proto3" json:"recheck,omitempty"`   // for a ticket: send the current Pause, and no push
 	Paused        string                 `protobuf:"bytes,94,opt,name=paused,proto3" json:"paused,omitempty"`      // only in the stored row of a ticket: the cause in the last Pause
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -578,7 +578,7 @@ type MatchRules struct {
 	FixedTeams    bool                   `protobuf:"varint,2,opt,name=fixed_teams,json=fixedTeams,proto3" json:"fixed_teams,omitempty"` // the pool has assigned the seat types
 	ReadyMs       int64                  `protobuf:"varint,3,opt,name=ready_ms,json=readyMs,proto3" json:"ready_ms,omitempty"`          // 0 if players can take any time to get ready
 	Attributes    string                 `protobuf:"bytes,4,opt,name=attributes,proto3" json:"attributes,omitempty"`                    // MatchDetails.attributes
-	Size          uint32                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`                               // the number of players that were matched
+	Size          uint32                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`                               // the number of players that a game needs
 	Played        bool                   `protobuf:"varint,6,opt,name=played,proto3" json:"played,omitempty"`                           // only in the lobby's row: a game has started
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -1,6 +1,9 @@
 package seating
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+)
 
 // Party is who comes with a command that joins a lobby or a queue. An edge node has looked it up.
 type Party struct {
@@ -25,4 +28,27 @@ func (p *Party) With(caller string) []Companion {
 		}
 	}
 	return all
+}
+
+// maxSubscriptions bounds the subscriptions that a queue of an earlier release has not ended. A party has at most one
+// ticket in each pool.
+const maxSubscriptions = 64
+
+// Subscriptions returns the tickets that follow this party. Later steps do not modify the result.
+func (l *Lobby) Subscriptions() []*Subscription { return l.head.Subscriptions }
+
+// Subscribe starts or ends the subscription of a pool's ticket.
+func (s *Step) Subscribe(pool string, m *Subscription) {
+	all := slices.DeleteFunc(slices.Clone(s.head.Subscriptions), func(o *Subscription) bool {
+		return o.Pool == pool && o.Ticket == m.Ticket
+	})
+	if !m.End {
+		all = append(all, &Subscription{Pool: pool, Ticket: m.Ticket})
+	}
+	s.head.Subscriptions, s.headDirty = all[max(0, len(all)-maxSubscriptions):], true
+}
+
+// Members returns the users whose seats make them members, ordered by seat number.
+func (l *Lobby) Members() []string {
+	return l.usersWith(func(user string, _ *Seat) bool { return l.IsMember(user) })
 }

@@ -71,6 +71,7 @@ func (s *Step) unready(user string) {
 func (s *Step) unreadyAll() {
 	for _, user := range s.users() {
 		s.unready(user)
+		s.restartReadyDeadline(user)
 	}
 }
 

@@ -21,8 +21,11 @@ func (r *Rejections) Record(users []string, rejected, holderType string, v *Verd
 		*r = Rejections{}
 	}
 	reply := kernel.Reject(core.Busy, "%s is currently joining elsewhere", rejected)
-	if v.What == Verdict_ELSEWHERE {
+	switch v.What {
+	case Verdict_ELSEWHERE:
 		reply = RejectElsewhere(rejected, holderType, v.Holder)
+	case Verdict_LEFT:
+		reply = kernel.Reject(core.Conflict, "%s is offline", rejected)
 	}
 	for _, user := range users {
 		(*r)[user] = reply

@@ -82,7 +82,7 @@ func (s *Step) Overbooked() bool {
 
 // belowMinimum reports whether a type has fewer members than its minimum, or a match is incomplete.
 func (s *Step) belowMinimum() bool {
-	if len(s.head.Awaited) > 0 {
+	if len(s.head.Awaited) > 0 || s.lacksPlayers(s.isPlayer) {
 		return true
 	}
 	members := map[string]uint32{}

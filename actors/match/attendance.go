@@ -1,0 +1,157 @@
+package match
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
+)
+
+// A ticket is matched only while all of its users can play. Each user's seats actor decides that, because it knows the
+// user's seats and shares a shard with their sessions. The queue stores what the seats actors have reported.
+
+// Connection is the state of a user's best session.
+type Connection uint8
+
+const (
+	Connected    Connection = iota
+	Disconnected            // in a grace period, or not known yet after a failover
+	Offline                 // signed out, or the grace period is over
+)
+
+// SeatsEnv is the Input.Env of a seats actor. While Effects.Attended is set, the shard must step the actor whenever
+// Connection changes.
+type SeatsEnv struct {
+	Connection Connection
+}
+
+// The causes of a pause.
+const (
+	disconnected = "disconnected"
+	playing      = "playing"
+	unreported   = "?" // differs from every cause, so that the next review sends one
+)
+
+// reviewTickets reports to the queues what has changed about the user's ability to play. The reports precede the step's
+// other messages, so that a queue knows of a pause before the ticket is granted.
+func (s *seatsStep) reviewTickets(connection Connection) {
+	later := s.out.Messages
+	s.out.Messages = nil
+	for _, h := range slices.Clone(s.all) {
+		if h.Ticket == nil {
+			continue
+		}
+		if h.Attended && connection == Offline {
+			s.deleteHold(h)
+			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT, Reason: offline})
+			continue
+		}
+		if cause := s.pauseCause(h, connection); cause != h.Paused {
+			h.Paused = cause
+			s.storeHold(h)
+			pause := &seating.Pause{Ticket: h.Number, Cause: cause}
+			s.out.Send(seating.QueueKind, h.holder, &seating.Message{What: &seating.Message_Pause{Pause: pause}})
+		}
+		s.effects.Attended = s.effects.Attended || h.Attended
+	}
+	s.out.Messages = append(s.out.Messages, later...)
+}
+
+func (s *seatsStep) pauseCause(ticket hold, connection Connection) string {
+	idle := func(h hold) bool { return !h.Running }
+	switch {
+	case fillsGroup(slices.DeleteFunc(s.seatsIn(ticket.Group), idle)):
+		return playing
+	case ticket.Attended && connection != Connected:
+		return disconnected
+	}
+	return ""
+}
+
+// seatsIn returns the user's taken seats in a group.
+func (s *seatsStep) seatsIn(group string) []hold {
+	return slices.DeleteFunc(taken(s.all), func(h hold) bool { return h.Ticket != nil || h.Group != group })
+}
+
+// fillsGroup reports whether the user would have to give up one of these seats for another in the same group.
+func fillsGroup(seats []hold) bool {
+	return len(seats) > 0 && !slices.ContainsFunc(seats, func(h hold) bool { return len(seats) < int(h.Max) })
+}
+
+// endOlderTickets ends the tickets that a user has abandoned by taking a new seat. A seat in a ticket's own match or
+// party does not count.
+func (s *seatsStep) endOlderTickets(seat hold) {
+	if !fillsGroup(s.seatsIn(seat.Group)) {
+		return
+	}
+	for _, h := range s.all {
+		own := h.holder == seat.Pool || h.Ticket.GetRoom() == seat.holder || h.Ticket.GetParty() == seat.holder
+		if h.Ticket != nil && h.Group == seat.Group && h.Order < seat.Order && !own {
+			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT, Reason: seated, Holder: seat.holder})
+		}
+	}
+}
+
+// attended reports whether a ticket needs its users to be connected. It is not known who created a ticket of an earlier
+// release, so that one counts as the backend's.
+func (q *queue) attended(t *ticket) bool {
+	return t.Request != nil && !t.Request.Backend && q.pool != nil && !q.pool.KeepOffline
+}
+
+// applyPause records whether one user of a ticket can be matched.
+func (s *step) applyPause(p *seating.Pause) {
+	user := s.in.From
+	t := s.byUser[user]
+	if t == nil || t.Ticket.Id != p.Ticket {
+		return
+	}
+	before := proto.CloneOf(t.Ticket)
+	t.Disconnected = setMember(t.Disconnected, user, p.Cause == disconnected)
+	t.Playing = setMember(t.Playing, user, p.Cause == playing)
+	switch {
+	case len(t.Playing) > 0:
+		t.Ticket.Paused = playing
+	case len(t.Disconnected) > 0:
+		t.Ticket.Paused = disconnected
+	default:
+		t.Ticket.Paused = ""
+	}
+	s.storeUpdate(t, before)
+}
+
+func setMember(set []string, user string, member bool) []string {
+	if set = slices.DeleteFunc(set, func(u string) bool { return u == user }); member {
+		set = append(set, user)
+	}
+	return set
+}
+
+// holdAfterOpen is how long a shard's new leader does not match the attended tickets that it has inherited, in ms. After
+// a restart, their users' shards need that time to report who is gone.
+const holdAfterOpen = 3000
+
+// holdInheritedTickets runs in the first step of a restored queue.
+func (s *step) holdInheritedTickets() {
+	until := kernel.EnvOf[QueueEnv](s.in).Opened + holdAfterOpen
+	for t := range s.tickets.all() {
+		if t.inherited = true; s.attended(t) {
+			t.heldUntil = until
+		}
+	}
+}
+
+// recheckTicket asks again for what an inherited ticket may have missed, because an earlier release neither subscribes
+// to parties nor accepts pauses.
+func (s *step) recheckTicket(t *ticket) {
+	t.inherited = false
+	if t.Ticket.Party == "" && t.Ticket.Paused == "" {
+		return
+	}
+	s.storeTicket(t) // messages are stored only with a write
+	s.sendSubscription(t, false)
+	if t.Ticket.Paused != "" && t.Ticket.State != "" {
+		s.sendHolding(t, &seating.Holding{Stage: seating.Holding_TAKEN, Recheck: true})
+	}
+}
