@@ -13,6 +13,8 @@ func (s *step) openMatch(pool string, m *seating.Match) {
 	news := &seating.MatchNews{What: seating.MatchNews_FAILED}
 	defaults := s.env.Defaults.GetLobby() // may differ from those on the queue's node
 	create := &wire.RoomCreate{Settings: &wire.RoomSettings{Lobby: matchSettings(defaults, m.Rules)}}
+	asBackend := *s.chat.In // a client's settings cannot override the kind's owner
+	asBackend.Backend, s.chat.In = true, &asBackend
 	if !s.room.Exists() && defaults != nil && seating.CheckFit(defaults, m.Players).OK() &&
 		s.discardIfRejected(s.chat.Create(create)).OK() {
 		if s.Flush(); s.seats().ReserveMatch(m).OK() {

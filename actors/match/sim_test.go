@@ -1,6 +1,7 @@
 package match
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -25,6 +26,10 @@ var checkers = injected.Checkers{
 	{Name: "a user knows its seats", Says: "thinks"},
 	{Name: "tickets end", Says: "is left"},
 	{Name: "a ticket has one match", Says: "two matches"},
+	{Name: "a ticket equals its party", Says: "differs from its party"},
+	{Name: "a ticket equals its request", Says: "differs from its latest request"},
+	{Name: "nobody is matched while playing", Says: "while playing"},
+	{Name: "nobody is matched while gone", Says: "gone"},
 }
 
 var (
@@ -35,6 +40,7 @@ var (
 
 type sim struct {
 	*world
+	ticketModel
 	rnd     *rand.Rand
 	members map[string][]string // rooms by user, as entries have said
 	left    map[string]bool     // user and group: it has given up a seat, or was made to, since it last got one
@@ -80,7 +86,9 @@ func (s *sim) hear(a *actor, in *kernel.Input, out *kernel.Output) {
 				s.change(a.id, &wire.MemberChange{User: user})
 			}
 		}
+		s.followEntry(a.id, e)
 	}
+	s.followQueue(a, in, out)
 	if r := out.Reply.Body.GetRoomJoin(); r != nil && !out.Wait {
 		for _, c := range kernel.EnvOf[lobby.Env](in).Party.Members {
 			if !slices.Contains(s.members[c.User], a.id) {
@@ -109,20 +117,22 @@ func pick[T any](s *sim, from []T) T { return from[s.rnd.IntN(len(from))] }
 
 func (s *sim) act() {
 	user, room, moves := pick(s, simUsers), pick(s, simRooms), s.rnd.IntN(3) > 0
-	party := pick(s, []string{"", "", "party:p"})
+	party := pick(s, []string{"", "", s.party})
 	if party != "" {
-		user = "u0"
+		user = cmp.Or(s.owners[party], user)
 	}
-	switch what := s.rnd.IntN(100); {
-	case what < 12:
+	defer s.updateKnown()
+	switch what := s.rnd.IntN(130); {
+	case what >= 120:
+		s.disturbTickets(pick(s, simUsers))
+	case what < 8:
 		s.send(user, room, fmt.Sprintf(`{"room.join":{"switch":%v,"party":%q}}`, moves, party))
-	case what < 14:
+	case what < 10:
 		s.send(user, room, quit)
-	case what < 15:
+	case what < 11:
 		s.send("", room, fmt.Sprintf(`{"room.add":{"users":[%q,%q]}}`, user, pick(s, simUsers)))
 	case what < 19:
-		join := fmt.Sprintf(`{"queue.join":{"switch":%v,"party":%q,"ttl_ms":40000}}`, moves, party)
-		s.send(user, pick(s, simPools), join)
+		s.requestTicket(user, party, moves)
 	case what < 20:
 		s.send(user, pick(s, simPools), leaves)
 	case what < 28:
@@ -142,6 +152,8 @@ func (s *sim) act() {
 func (s *sim) rest() {
 	s.settle()
 	clear(s.left)
+	s.updateKnown()
+	s.checkTickets()
 	for _, user := range simUsers {
 		var thinks []string
 		mine := listHolds(s.rowsOf(user))
@@ -174,10 +186,13 @@ func (s *sim) rest() {
 
 func simulate(seed uint64, bug func(*actor, *kernel.Input, *kernel.Output)) string {
 	s := &sim{
-		world: pool("max=4 min=4..2 widen_ms=2000 team=red team=blue"), rnd: rand.New(rand.NewPCG(seed, 0)),
+		world:       pool("max=4 min=4..2 widen_ms=2000 team=red team=blue equal=mode client=mode"),
+		ticketModel: newTicketModel(), rnd: rand.New(rand.NewPCG(seed, 0)),
 		members: map[string][]string{}, left: map[string]bool{}, matches: map[string]string{},
 	}
 	s.bug, s.watch = bug, s.hear
+	game := s.kinds["game"].Lobby
+	game.Start, game.MinReady, game.CountdownMs = "ready", new(uint32(1)), new(uint64(0))
 	for _, room := range simRooms {
 		s.send("", room, `{"room.create":{}}`)
 	}
@@ -230,7 +245,7 @@ func untold(lost func(*seating.Message) bool) func(*actor, *kernel.Input, *kerne
 	}
 }
 
-var defects = []injected.Bug{
+var defects = append([]injected.Bug{
 	defect("old seat not released", "seats", "one person, one seat", untold(func(t *seating.Message) bool {
 		return t.GetVerdict().GetWhat() == seating.Verdict_REPLACED
 	})),
@@ -268,7 +283,7 @@ var defects = []injected.Bug{
 				out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: &a.core.(*queue).head})
 			}
 		}),
-}
+}, ticketDefects...)
 
 // TestBugs shows that each turns its checker red.
 func TestBugs(t *testing.T) { injected.Found(t, defects) }

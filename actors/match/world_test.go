@@ -237,21 +237,33 @@ func (w *world) pass(d time.Duration) {
 
 // send gives a command in JSON to a room or a queue, as an edge would. The application is the user "".
 func (w *world) send(user, to, command string) *call {
-	c := &call{in: kernel.Input{Caller: actorstest.As(user), Command: &wire.Command{}}}
-	c.party.Attributes = w.tokens[user]
+	return w.sendAs(actorstest.As(user), to, command)
+}
+
+func (w *world) sendAs(caller kernel.Caller, to, command string) *call {
+	c := w.prepare(caller, command)
+	switch {
+	case c.reply != nil:
+	case strings.Contains(to, ":"):
+		w.step(name{seating.LobbyKind, to}, c)
+	default:
+		w.step(name{seating.QueueKind, to}, c)
+	}
+	return c
+}
+
+// prepare decodes a command and looks up its party. If that fails, the call has its reply.
+func (w *world) prepare(caller kernel.Caller, command string) *call {
+	c := &call{in: kernel.Input{Caller: caller, Command: &wire.Command{}}}
+	if !caller.Backend {
+		c.party.Attributes = w.tokens[caller.User]
+	}
 	must(0, wire.Decode([]byte(command), c.in.Command))
 	if party := c.in.Command.GetRoomJoin().GetParty() + c.in.Command.GetQueueJoin().GetParty(); party != "" {
 		var r kernel.Reply
-		if c.party.Members, r = lobby.PartyMembers(party, w.actor(name{seating.LobbyKind, party}).rows,
-			c.in.Caller); !r.OK() {
+		if c.party.Members, r = lobby.PartyMembers(party, w.actor(name{seating.LobbyKind, party}).rows, caller); !r.OK() {
 			c.reply = &r
-			return c
 		}
-	}
-	if strings.Contains(to, ":") {
-		w.step(name{seating.LobbyKind, to}, c)
-	} else {
-		w.step(name{seating.QueueKind, to}, c)
 	}
 	return c
 }

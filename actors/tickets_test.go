@@ -1,0 +1,107 @@
+package actors
+
+import (
+	"testing"
+	"time"
+
+	"muster/actors/link"
+	"muster/actors/match"
+	"muster/clients/wire"
+)
+
+// inQueue runs a test in which Ann is connected and has a ticket.
+func inQueue(t *testing.T, invisible bool, f func(e *testEdge, c *cluster, d *disk, want func(string))) {
+	kinds := map[string]*wire.RoomSettings{"duel": {Lobby: &wire.LobbySettings{Group: "game"}}}
+	pools, err := match.Pools([]string{"duel:max=2"}, kinds)
+	if err != nil {
+		t.Fatal(err)
+	}
+	onDisk(t, 1, Config{RoomDefaults: kinds, Pools: pools}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		if e.code(e.attach("ann", "ann", 1)); invisible {
+			e.replied(e.act("ann", &link.Act{What: &link.Act_Invisible{Invisible: true}}))
+		}
+		e.replied(e.orders("ann", "duel", `"queue.join":{"pool":"duel"}`))
+		f(e, c, d, func(want string) {
+			e.t.Helper()
+			pass(time.Millisecond)
+			mine := &wire.Command{Method: &wire.Command_LobbyMine{LobbyMine: &wire.LobbyMine{}}}
+			got := "none"
+			call := e.act("ann", &link.Act{List: true, What: &link.Act_Command{Command: mine}})
+			for _, ticket := range e.replied(call).GetLobbyMine().Tickets {
+				got = ticket.State + ticket.Paused
+			}
+			if got != want {
+				e.t.Fatalf("Ann's ticket is %q, want %q", got, want)
+			}
+		})
+	})
+}
+
+func TestTicketFollowsTheSessions(t *testing.T) {
+	inQueue(t, false, func(e *testEdge, _ *cluster, _ *disk, want func(string)) {
+		e.attach("ann", "phone", 2)
+		e.detach("ann", "phone", 2, link.Cause_BYE)
+		want("waiting")
+		e.detach("ann", "ann", 1, link.Cause_GONE)
+		want("waitingdisconnected")
+		e.attach("ann", "ann", 3)
+		want("waiting")
+		e.detach("ann", "ann", 3, link.Cause_GONE)
+		pass(4 * time.Second)
+		want("waitingdisconnected")
+		pass(time.Second)
+		want("none")
+	})
+}
+
+func TestTicketEndsWithTheLastSession(t *testing.T) {
+	for how, act := range map[string]*link.Act{
+		"sign-out": nil,
+		"kick":     {What: &link.Act_Kick{Kick: &link.Kick{}}},
+		"revoke":   {What: &link.Act_Revoke{Revoke: &link.Revoke{Before: 1 << 32}}},
+		"erase":    {What: &link.Act_Erase{Erase: true}},
+	} {
+		t.Run(how, func(t *testing.T) {
+			inQueue(t, false, func(e *testEdge, _ *cluster, _ *disk, want func(string)) {
+				if act == nil {
+					e.detach("ann", "ann", 1, link.Cause_BYE)
+				} else {
+					e.replied(e.act("ann", act))
+				}
+				pass(time.Millisecond)
+				e.attach("bob", "bob", 2)
+				e.replied(e.orders("bob", "duel", `"queue.join":{"pool":"duel"}`))
+				pass(500 * time.Millisecond)
+				if got := e.replied(e.orders("bob", "duel", `"queue.join":{"pool":"duel"}`)); got.GetQueueJoin().Room != "" {
+					t.Errorf("Bob has %v", got)
+				}
+				want("none")
+			})
+		})
+	}
+}
+
+// The new leader must find the ticket without being asked about its user, of whom presence may know nothing.
+func TestTicketFollowsTheSessionsAcrossAFailover(t *testing.T) {
+	for _, invisible := range []bool{false, true} {
+		inQueue(t, invisible, func(e *testEdge, c *cluster, d *disk, want func(string)) {
+			pass(5 * time.Second)
+			d.lose(shardOf("ann"), true)
+			pass(time.Minute)
+			want("waiting")
+
+			d.lose(shardOf("ann"), false)
+			e.detach("ann", "ann", 1, link.Cause_GONE)
+			pass(time.Second)
+			d.open(shardOf("ann"))
+			pass(10 * time.Second)
+			if n := c.node.stats.Tickets[len(c.node.stats.Tickets)-1].Load(); n == 0 {
+				t.Error("the ticket was not paused")
+			}
+			want("waitingdisconnected")
+			pass(10 * time.Second)
+			want("none")
+		})
+	}
+}
