@@ -73,7 +73,8 @@ func TestTicketEndsWithTheLastSession(t *testing.T) {
 				e.attach("bob", "bob", 2)
 				e.replied(e.orders("bob", "duel", `"queue.join":{"pool":"duel"}`))
 				pass(500 * time.Millisecond)
-				if got := e.replied(e.orders("bob", "duel", `"queue.join":{"pool":"duel"}`)); got.GetQueueJoin().Room != "" {
+				got := e.replied(e.orders("bob", "duel", `"queue.join":{"pool":"duel"}`))
+				if got.GetQueueJoin().Room != "" {
 					t.Errorf("Bob has %v", got)
 				}
 				want("none")

@@ -178,7 +178,8 @@ func TestMatchmakingOverSockets(t *testing.T) {
 		`"lobby.mine":{}`)
 	untilAnswered(ctx, t, n, "GET", "/metrics", `muster_tickets_total{change="joined"} 9\n`)
 
-	next := all[2].want("owner", `"room.create":{"kind":"arena","client_id":%q,"switch":true,`+
+	host := newGamer(ctx, t, n, "host", "{}") // the match would end if one of its players left
+	next := host.want("owner", `"room.create":{"kind":"arena","client_id":%q,"switch":true,`+
 		`"settings":{"lobby":{"code":true}}}`, newID()).GetRoomCreate()
 	ann.want("ELSEWHERE", `"room.join":{"code":%q,"party":%q}`, next.Lobby.Code, party)
 	ann.want(`"user":"bob"`, `"room.join":{"code":%q,"party":%q,"switch":true}`, next.Lobby.Code, party)

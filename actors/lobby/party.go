@@ -46,8 +46,8 @@ func (s *step) roster() *seating.Roster {
 	return roster
 }
 
-// subscribeQueue handles a queue's subscription. The first roster covers any change since the edge node looked the party
-// up, and publishProjection sends the later ones.
+// subscribeQueue handles a queue's subscription. The first roster covers any change since the edge node looked the
+// party up, and publishProjection sends the later ones.
 func (s *step) subscribeQueue(pool string, m *seating.Subscription) {
 	if seats := s.seats(); seats != nil {
 		seats.Subscribe(pool, m)
@@ -71,7 +71,8 @@ func (s *step) storeAttributes() {
 	}
 	for _, c := range party.With(s.caller()) {
 		m := s.chat.Member(c.User)
-		if c.Attributes != "" && c.Attributes != m.Attributes && (m.IsMember() || m.Asking || s.seats().IsPending(c.User)) {
+		joins := m.IsMember() || m.Asking || s.seats().IsPending(c.User)
+		if joins && c.Attributes != "" && c.Attributes != m.Attributes {
 			m.Attributes = c.Attributes
 			s.chat.Write(schema.MemberRow(c.User), m)
 		}

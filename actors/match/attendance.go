@@ -97,7 +97,7 @@ func (s *seatsStep) endOlderTickets(seat hold) {
 // attended reports whether a ticket needs its users to be connected. It is not known who created a ticket of an earlier
 // release, so that one counts as the backend's.
 func (q *queue) attended(t *ticket) bool {
-	return t.Request != nil && !t.Request.Backend && q.pool != nil && !q.pool.KeepOffline
+	return t.Request != nil && !t.Request.Backend && !t.Request.Sessionless && q.pool != nil && !q.pool.KeepOffline
 }
 
 // applyPause records whether one user of a ticket can be matched.
@@ -128,8 +128,8 @@ func setMember(set []string, user string, member bool) []string {
 	return set
 }
 
-// holdAfterOpen is how long a shard's new leader does not match the attended tickets that it has inherited, in ms. After
-// a restart, their users' shards need that time to report who is gone.
+// holdAfterOpen is how long a shard's new leader does not match the attended tickets that it has inherited, in ms.
+// After a restart, their users' shards need that time to report who is gone.
 const holdAfterOpen = 3000
 
 // holdInheritedTickets runs in the first step of a restored queue.

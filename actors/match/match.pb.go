@@ -221,8 +221,9 @@ type Request struct {
 	Trusted       bool                   `protobuf:"varint,4,opt,name=trusted,proto3" json:"trusted,omitempty"`      // the backend gave the attributes
 	Regions       string                 `protobuf:"bytes,5,opt,name=regions,proto3" json:"regions,omitempty"`       // as JSON
 	TtlMs         uint64                 `protobuf:"varint,6,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	Until         uint64                 `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`     // Unix ms
-	Backend       bool                   `protobuf:"varint,8,opt,name=backend,proto3" json:"backend,omitempty"` // the ticket is the backend's
+	Until         uint64                 `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`             // Unix ms
+	Backend       bool                   `protobuf:"varint,8,opt,name=backend,proto3" json:"backend,omitempty"`         // the ticket is the backend's
+	Sessionless   bool                   `protobuf:"varint,9,opt,name=sessionless,proto3" json:"sessionless,omitempty"` // no caller has had a session
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -313,6 +314,13 @@ func (x *Request) GetBackend() bool {
 	return false
 }
 
+func (x *Request) GetSessionless() bool {
+	if x != nil {
+		return x.Sessionless
+	}
+	return false
+}
+
 var File_actors_match_match_proto protoreflect.FileDescriptor
 
 const file_actors_match_match_proto_rawDesc = "" +
@@ -334,7 +342,7 @@ const file_actors_match_match_proto_rawDesc = "" +
 	"\x06roster\x18[ \x01(\v2\x14.muster.lobby.RosterR\x06roster\x12\x1a\n" +
 	"\boutdated\x18\\ \x01(\bR\boutdated\x12\"\n" +
 	"\fdisconnected\x18] \x03(\tR\fdisconnected\x12\x18\n" +
-	"\aplaying\x18^ \x03(\tR\aplaying\"\xce\x01\n" +
+	"\aplaying\x18^ \x03(\tR\aplaying\"\xf0\x01\n" +
 	"\aRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x1e\n" +
@@ -345,7 +353,8 @@ const file_actors_match_match_proto_rawDesc = "" +
 	"\aregions\x18\x05 \x01(\tR\aregions\x12\x15\n" +
 	"\x06ttl_ms\x18\x06 \x01(\x04R\x05ttlMs\x12\x14\n" +
 	"\x05until\x18\a \x01(\x04R\x05until\x12\x18\n" +
-	"\abackend\x18\b \x01(\bR\abackendB\x15Z\x13muster/actors/matchb\x06proto3"
+	"\abackend\x18\b \x01(\bR\abackend\x12 \n" +
+	"\vsessionless\x18\t \x01(\bR\vsessionlessB\x15Z\x13muster/actors/matchb\x06proto3"
 
 var (
 	file_actors_match_match_proto_rawDescOnce sync.Once

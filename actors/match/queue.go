@@ -70,8 +70,9 @@ func Queues(pools map[string]*Pool) *kernel.Kind {
 
 // QueueEnv is the Input.Env of a queue.
 type QueueEnv struct {
-	Party  seating.Party
-	Opened int64 // when the shard opened in its current term, in Unix ms
+	Party       seating.Party
+	Sessionless bool  // the caller is a client without a session
+	Opened      int64 // when the shard opened in its current term, in Unix ms
 }
 
 // Effects is the Output.Effects of a queue and of a seats actor.

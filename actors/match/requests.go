@@ -32,8 +32,10 @@ func rosterOf(in *kernel.Input) *seating.Roster {
 // mergeRequest applies a queue.join to a request. A field that the command omits keeps its value, and so does the
 // expiry unless ttl_ms differs, so repeating a command changes nothing.
 func (s *step) mergeRequest(r *Request, m *wire.QueueJoin) *Request {
+	env := kernel.EnvOf[QueueEnv](s.in)
+	r.Sessionless = env.Sessionless && (r.Sessionless || r.User == "")
 	if r.Backend = s.in.Backend; !r.Backend || r.User == "" {
-		r.User, r.Token = s.in.User, kernel.EnvOf[QueueEnv](s.in).Party.Attributes
+		r.User, r.Token = s.in.User, env.Party.Attributes
 	}
 	if m.Attributes != "" {
 		r.Attributes, r.Trusted = m.Attributes, s.in.Backend

@@ -91,7 +91,8 @@ func TestTicketEndsWithItsParty(t *testing.T) {
 					w.want(t, core.OK, "x", "q", leaves)
 				}
 				w.wantTickets(t, c.reason, "ann", "bob")
-				if left := seating.Restore(w.actor(name{seating.LobbyKind, "party:p"}).rows).Subscriptions(); left != nil {
+				party := seating.Restore(w.actor(name{seating.LobbyKind, "party:p"}).rows)
+				if left := party.Subscriptions(); left != nil {
 					t.Errorf("the party still has the subscriptions %v", left)
 				}
 			})
@@ -144,12 +145,13 @@ func TestNewOwnerTakesOverTheTicket(t *testing.T) {
 
 func TestRepeatedJoinUpdatesTheTicket(t *testing.T) {
 	w := pool("equal=mode client=mode region=eu region=us")
-	first := w.want(t, core.OK, "ann", "q", `{"queue.join":{"attributes":{"mode":"a"},"regions":{"eu":9}}}`).GetQueueJoin()
+	w.want(t, core.OK, "ann", "q", `{"queue.join":{"attributes":{"mode":"a"},"regions":{"eu":9}}}`)
+	first := w.stored("ann")
 	w.pass(time.Second)
 	for _, c := range []struct {
-		code            core.Code
-		fields, want    string
-		secondsToExpiry uint64
+		code         core.Code
+		fields, want string
+		seconds      uint64 // from the creation to the expiry
 	}{
 		{core.OK, ``, `{"mode":"a"}{"eu":9}`, 300},
 		{core.OK, `"attributes":{"mode":"b"}`, `{"mode":"b"}{"eu":9}`, 300},
@@ -161,7 +163,7 @@ func TestRepeatedJoinUpdatesTheTicket(t *testing.T) {
 		w.want(t, c.code, "ann", "q", `{"queue.join":{%s}}`, c.fields)
 		w.pass(time.Second)
 		got := w.stored("ann")
-		if got.Id != first.Id || got.Attributes+got.Regions != c.want || got.Until != first.Since+1000*c.secondsToExpiry {
+		if got.Id != first.Id || got.Attributes+got.Regions != c.want || got.Until != first.Since+1000*c.seconds {
 			t.Fatalf("after {%s}, the ticket is %v", c.fields, got)
 		}
 	}
@@ -204,7 +206,8 @@ func TestChangedTicketCannotBeCommitted(t *testing.T) {
 		c := w.want(t, core.OK, "", "q", `{"queue.claim":{}}`).GetQueueClaim()
 		change(w)
 		w.settle()
-		w.want(t, core.Conflict, "", "q", `{"queue.commit":{"claim":%d,"tickets":[{"id":%d}]}}`, c.Claim, c.Tickets[0].Id)
+		const commit = `{"queue.commit":{"claim":%d,"tickets":[{"id":%d}]}}`
+		w.want(t, core.Conflict, "", "q", commit, c.Claim, c.Tickets[0].Id)
 	}
 }
 

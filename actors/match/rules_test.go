@@ -160,7 +160,8 @@ func TestLaunchDescribesTheMatch(t *testing.T) {
 	w.actor(name{seating.LobbyKind, room}).kill()
 	w.pass(6 * time.Second)
 	match := launch.GetMatch()
-	if match.GetPool() != "q" || match.Region != "eu" || match.Attributes != `{"mode":"flag"}` || len(match.Players) != 4 {
+	if match.GetPool() != "q" || match.Region != "eu" || match.Attributes != `{"mode":"flag"}` ||
+		len(match.Players) != 4 {
 		t.Fatalf("the launch has the match %v", match)
 	}
 	for _, p := range match.Players {

@@ -39,7 +39,8 @@ func (s *sim) requestTicket(user, party string, moves bool) {
 		attributes = fmt.Sprintf(`,"attributes":{"mode":%q}`, pick(s, []string{"a", "a", "a", "a", "b"}))
 	}
 	caller := kernel.Caller{User: user, Backend: s.rnd.IntN(6) == 0}
-	s.sendAs(caller, pool, fmt.Sprintf(`{"queue.join":{"switch":%v,"party":%q,"ttl_ms":40000%s}}`, moves, party, attributes))
+	const request = `{"queue.join":{"switch":%v,"party":%q,"ttl_ms":40000%s}}`
+	s.sendAs(caller, pool, fmt.Sprintf(request, moves, party, attributes))
 }
 
 // disturbTickets changes the party, a connection or the phase of a game.

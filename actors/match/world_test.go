@@ -261,7 +261,8 @@ func (w *world) prepare(caller kernel.Caller, command string) *call {
 	must(0, wire.Decode([]byte(command), c.in.Command))
 	if party := c.in.Command.GetRoomJoin().GetParty() + c.in.Command.GetQueueJoin().GetParty(); party != "" {
 		var r kernel.Reply
-		if c.party.Members, r = lobby.PartyMembers(party, w.actor(name{seating.LobbyKind, party}).rows, caller); !r.OK() {
+		rows := w.actor(name{seating.LobbyKind, party}).rows
+		if c.party.Members, r = lobby.PartyMembers(party, rows, caller); !r.OK() {
 			c.reply = &r
 		}
 	}

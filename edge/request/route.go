@@ -59,7 +59,7 @@ func askContacts(from Caller, c *wire.Command) *link.Up {
 func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
 	a := &link.Act{
 		App: from.App, User: from.User, Session: from.Session, Conn: from.Conn,
-		What: &link.Act_Command{Command: c}, Attributes: from.attributesFor(c),
+		What: &link.Act_Command{Command: c}, Attributes: from.attributesFor(c), Sessionless: from.Sessionless,
 	}
 	room, clientID := l.address(from, c)
 	a.Id = encodeID(clientID)

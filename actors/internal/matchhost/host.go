@@ -64,7 +64,10 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 		},
 		Prepare: func(step *shard.DurableStep, _ time.Time) {
 			opened, _ := s.Opened()
-			step.In.Env = &match.QueueEnv{Party: lobbyhost.PartyOf(step), Opened: opened.UnixMilli()}
+			step.In.Env = &match.QueueEnv{
+				Party: lobbyhost.PartyOf(step), Sessionless: step.Cause.GetAct().GetSessionless(),
+				Opened: opened.UnixMilli(),
+			}
 		},
 	})
 	s.On.Start.Add(h.loadAttendees)

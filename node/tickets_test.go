@@ -1,0 +1,76 @@
+//go:build !race
+
+package node_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"muster/clients/wire"
+	"muster/node"
+)
+
+// A party grows while it waits, a player signs out, and the match reaches the launch hook without any owner.
+func TestTicketsFromPartyToLaunch(t *testing.T) {
+	t.Parallel()
+	ctx, launches := patient(t), make(chan json.RawMessage, 1)
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var request struct{ State json.RawMessage }
+		_ = json.NewDecoder(r.Body).Decode(&request) // the test fails on an empty state
+		select {
+		case launches <- request.State:
+		default:
+		}
+	}))
+	defer hook.Close()
+	n := start(t, node.Config{
+		JWTKey: gamersKey, APIKey: []string{backendKey}, RoomEvents: []string{"trio"},
+		LaunchHook: hook.URL, WebhookAllowHTTP: true, WebhookSecret: []string{"whsec_" + strings.Repeat("A", 32)},
+		RoomDefaults: []string{
+			"trio:lobby.group=game", "trio:lobby.countdown_ms=0", "party:lobby.group=party", "party:join=everyone",
+		},
+		Pools: strings.Fields("trio:max=3 trio:equal=mode trio:client=mode trio:near=rating:50 trio:ready_ms=600000"),
+	})
+	const queue = `"queue.join":{"pool":"trio","party":%q,"attributes":{"mode":%q}}`
+	ann, bob := newGamer(ctx, t, n, "ann", `{"rating":1000}`), newGamer(ctx, t, n, "bob", `{"rating":2000}`)
+	gone, cid := newGamer(ctx, t, n, "gone", `{"rating":1500}`), newGamer(ctx, t, n, "cid", `{"rating":1510}`)
+	gone.want("waiting", queue, "", "flag")
+	gone.ws.Close(1000, "")
+	untilAnswered(ctx, t, n, "GET", "/v1/events?types=queue.ticket", `"users":\["gone"\][^}]*"reason":"offline"`)
+
+	party := ann.want("owner", `"room.create":{"kind":"party","client_id":%q}`, newID()).GetRoomCreate().Room
+	ann.want("waiting", queue, party, "flag")
+	bob.want("member", `"room.join":{"room":%q}`, party)
+	cid.want("waiting", queue, "", "race")
+	cid.want("waiting", queue, "", "flag")
+	room := ""
+	for _, g := range []*gamer{ann, bob, cid} {
+		room = g.ticket("matched").Room
+		g.want(`"role":"member"`, `"room.join":{"room":%q}`, room)
+	}
+	ann.want("PERMISSION_DENIED", `"room.remove":{"room":%q,"users":["cid"],"ban":true}`, room)
+	for _, g := range []*gamer{ann, bob, cid} {
+		g.want("ready_by", `"lobby.ready":{"room":%q,"ready":true}`, room)
+	}
+	state := &wire.RoomState{}
+	select {
+	case text := <-launches:
+		good(t, wire.Decode(text, state))
+	case <-ctx.Done():
+	}
+	got := []string{state.Match.GetPool() + state.Match.GetAttributes()}
+	for _, p := range state.Match.GetPlayers() {
+		got = append(got, p.User+p.Party+p.Attributes)
+	}
+	want := []string{
+		"ann" + party + `{"mode":"flag","rating":1000}`, "bob" + party + `{"mode":"flag","rating":2000}`,
+		`cid{"mode":"flag","rating":1510}`, `trio{"mode":"flag"}`,
+	}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		t.Errorf("the launch hook received %q, want %q", got, want)
+	}
+}
