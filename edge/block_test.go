@@ -59,6 +59,7 @@ func TestBlockedUsersOtherDeviceFollowsTheirStream(t *testing.T) {
 		w.backend(`"edit":{%s,$id,"offset":%d,"body":"secret edit"}`, room, hidden)
 		other.heard(2*time.Minute, "secret edit", `"text":"secret"`)
 		ann.heard(0, "!secret", "!typing")
+		bob.asks(`"room.enter":{`+room+`}`, `"count":1`, "!ann")
 		ann.asks(`"history":{`+room+`}`, "!secret", `!"open"`)
 	})
 }

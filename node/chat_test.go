@@ -129,3 +129,32 @@ func TestPins(t *testing.T) {
 	n.Stop()
 	wantPins(t, connect(t, start(t, cfg), "bob", muster.Options{}), room, first.Offset)
 }
+
+// A blocked user's entries neither reach the blocker nor push the blocker's messages out of the first page.
+func TestBlockedEntriesAndMessageHistory(t *testing.T) {
+	t.Parallel()
+	ctx, n := t.Context(), start(t, node.Config{APIKey: []string{backendKey}, JWTKey: tokenSecret})
+	ann, bob := connect(t, n, "ann", muster.Options{}), connect(t, n, "bob", muster.Options{})
+	api, room := must(backend.New(backend.Options{URLs: apiURLs(n), Key: backendKey})), wire.DirectRoom("ann", "bob")
+	first := must(bob.Commands().Send(ctx, &wire.Send{User: "ann", Body: `"hello"`})).Offset
+	must(0, ann.Block(ctx, "bob"))
+	must(0, bob.Edit(ctx, room, first, "edited"))
+	must(bob.Send(ctx, room, "hidden"))
+	for c, want := range map[*muster.Client]string{ann: `"hello"`, bob: `"hidden""edited"`} {
+		got := ""
+		for m, err := range c.MessageHistory(ctx, room, 0) {
+			got += string(must(m, err).Body)
+		}
+		if got != want {
+			t.Errorf("%s reads %s, want %s", c.Session().User, got, want)
+		}
+	}
+	page := must(api.As("ann").History(ctx, room, backend.HistoryRequest{MessagesOnly: true, Limit: 1}))
+	if len(page.Messages) != 1 || uint64(page.Messages[0].Offset) != first || page.More {
+		t.Errorf("over HTTP, ann reads %+v", page)
+	}
+	_, err := ann.Commands().History(ctx, &wire.History{Room: room, MessagesOnly: true, After: &first})
+	if e, ok := errors.AsType[*muster.Error](err); !ok || e.Code != wire.CodeBadRequest {
+		t.Errorf("messages_only with after: %v", err)
+	}
+}

@@ -228,9 +228,11 @@ func (s *step) finish() {
 	s.out.Writes = append(s.out.Writes, core.Put{Row: kernel.HeadRow(), Value: &s.head})
 }
 
+// totalUnread returns the badge. It omits rooms that are not in the user's list, because they could not clear it.
 func (s *step) totalUnread() (total uint64) {
 	for at, n := range s.notes() {
-		if _, updated := s.counts[at.ID]; !updated {
+		_, updated := s.counts[at.ID]
+		if !updated && n.Unread.Count > 0 && (at.ID == wire.OutboxKey || s.reach.Conversation(at.ID) != nil) {
 			total += n.Unread.Count
 		}
 	}

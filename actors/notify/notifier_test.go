@@ -165,6 +165,17 @@ func TestBadgeFallsWhenAMutedRoomIsReadLast(t *testing.T) {
 	want(time.Minute)
 }
 
+func TestBadgeOmitsClosedRooms(t *testing.T) {
+	w, want := pushing(t, "bob")
+	w.create("team:b", "bob")
+	w.say("team:b", "", &wire.Send{Preview: "b"})
+	want(2*time.Second, "bob 2 b 1/1")
+	set := &wire.RoomSet{Settings: &wire.RoomSettings{Closed: new(true)}}
+	w.ask("team:b", "", &wire.Command{Method: &wire.Command_RoomSet{RoomSet: set}})
+	w.say(team, "ann", &wire.Send{Preview: "a"})
+	want(2*time.Second, "bob 2 a 1/1")
+}
+
 func TestScheduledMessageIsPushed(t *testing.T) {
 	w, want := pushing(t, "bob")
 	scheduled := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: &wire.Send{Body: "1", Preview: "later"}}}

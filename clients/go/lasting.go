@@ -50,23 +50,34 @@ func (c *Client) Delete(ctx context.Context, room string, offset uint64) error {
 // latest entry if it is 0. Pages are fetched on demand, so breaking out early is cheap. The iterator ends at the start
 // of the log or with an error.
 func (c *Client) History(ctx context.Context, room string, before uint64) iter.Seq2[RoomMessage, error] {
-	return c.backward(ctx, room, before, 0)
+	return c.backward(ctx, &wire.History{Room: room, Before: before})
+}
+
+// MessageHistory is like History, but iterates only over messages, including deleted ones. Use it to open a room and to
+// page backward: the server skips edits, reactions and all other entries, however many there are.
+func (c *Client) MessageHistory(ctx context.Context, room string, before uint64) iter.Seq2[RoomMessage, error] {
+	return c.backward(ctx, &wire.History{Room: room, Before: before, MessagesOnly: true})
 }
 
 // Thread is like History, but iterates over the replies to one message.
 func (c *Client) Thread(ctx context.Context, room string, offset uint64) iter.Seq2[RoomMessage, error] {
-	return c.backward(ctx, room, 0, offset)
+	return c.backward(ctx, &wire.History{Room: room, ReplyTo: offset})
 }
 
-func (c *Client) backward(ctx context.Context, room string, before, replyTo uint64) iter.Seq2[RoomMessage, error] {
+func (c *Client) backward(ctx context.Context, h *wire.History) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
-		for more, before := true, before; more; {
-			page, err := c.page(ctx, &wire.History{Room: room, Before: before, ReplyTo: replyTo})
+		for more, before := true, h.Before; more; {
+			page, err := c.page(ctx, &wire.History{
+				Room: h.Room, Before: before, ReplyTo: h.ReplyTo, MessagesOnly: h.MessagesOnly,
+			})
 			if err != nil {
 				yield(RoomMessage{}, err)
 				return
 			}
 			for _, m := range slices.Backward(page.Messages) {
+				if h.MessagesOnly && (m.Edits != 0 || m.Body == "" && !m.Deleted) {
+					continue // an older server ignores the option
+				}
 				if !yield(roomMessage(m, page.Epoch), nil) {
 					return
 				}

@@ -285,10 +285,8 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	}
 	r.Head = m.Offset
 	message := m.Body != "" && m.Edits == 0
-	if message || len(m.Reacted) == 0 && !isPlaceholder(m) {
-		r.At = instant(m.At)
-	}
 	if message {
+		r.At = instant(m.At)
 		l.got(r, m.Offset)
 		r.Last = roomMessage(&wire.RoomMessage{
 			Room: m.Room, Offset: m.Offset, From: m.From, FromErased: m.FromErased, At: m.At, Preview: m.Preview,

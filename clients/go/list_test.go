@@ -71,7 +71,7 @@ func TestConversationList(t *testing.T) {
 			`{"room":"team:a","offset":9,"at":99}]`)
 		wantText(t, "after messages", rows(l.All()), "a 9/3/2, b 9/9/0")
 		if a, _ := l.Get("team:a"); a.Mentions != 2 || a.Last.Preview != "two" || a.Last.From != "me" ||
-			a.Last.Offset != 7 || a.At != instant(12) {
+			a.Last.Offset != 7 || a.At != instant(11) {
 			t.Errorf("%+v", a)
 		}
 		changes()

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/clients/wire"
 )
 
@@ -53,11 +51,6 @@ type RoomMessage struct {
 // Entry returns the entry as the server sent it, including the fields that RoomMessage does not have. The caller must
 // not modify it.
 func (m RoomMessage) Entry() *wire.RoomMessage { return m.entry }
-
-// isPlaceholder reports whether an entry has no content, because this user may not see it.
-func isPlaceholder(m *wire.RoomMessage) bool {
-	return proto.Size(m) == proto.Size(&wire.RoomMessage{Room: m.Room, Offset: m.Offset, At: m.At, Count: m.Count})
-}
 
 func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 	out := RoomMessage{

@@ -306,3 +306,32 @@ func TestPushesOfALostLog(t *testing.T) {
 		p.end()
 	})
 }
+
+func TestMessageHistoryFiltersThePagesOfAnOlderServer(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), `,"done":true`)
+		go func() {
+			for _, page := range []string{
+				`"from":3,"to":4,"more":true,"messages":[{"offset":3,"edits":2,"body":2},{"offset":4}]`,
+				`"from":1,"to":2,"messages":[{"offset":1,"deleted":true},{"offset":2,"body":2}]`,
+			} {
+				cmd := p.read()
+				if !cmd.GetHistory().GetMessagesOnly() {
+					t.Errorf("got %v, want messages_only", cmd)
+				}
+				p.send(`{"id":%d,"history":{"room":"team:a","epoch":"a",%s}}`, cmd.Id, page)
+			}
+		}()
+		var offsets []uint64
+		for m, err := range c.MessageHistory(t.Context(), "team:a", 0) {
+			if offsets = append(offsets, m.Offset); err != nil {
+				t.Error(err)
+			}
+		}
+		if len(offsets) != 2 || offsets[0] != 2 || offsets[1] != 1 {
+			t.Errorf("got the offsets %v, want [2 1]", offsets)
+		}
+		c.Close()
+		p.end()
+	})
+}

@@ -120,6 +120,29 @@ static class Rooms {
 		Want.All(room.Messages.Select(shown => shown.Offset), "1 2 3 5");
 	}
 
+	static string Edits(int offset) =>
+		Page(offset, offset, ",'more':true").Replace(Entry(offset), Entry(offset, ",'edits':1"));
+
+	public static void OpeningARoomSkipsToItsMessages() {
+		var sim = new Sim().Connected();
+		var room = sim.Client.Enter("a:b");
+		sim.Answer("room.enter");
+		sim.Answer("history", Edits(4));
+		Want.Equal(sim.Answer("history", Edits(3))["messages_only"], "true"); // an old server ignores it
+		Want.Equal(sim.Answer("history", Page(1, 2))["before"], 3);
+		Want.All(room.Messages.Select(m => m.Offset), "1 2");
+	}
+
+	public static void OnlyMessagesMoveAConversation() {
+		var sim = new Sim(options => options.Conversations = true).Connected();
+		sim.Answer("conversations", "{'conversations':[{'room':'a:b','epoch':'e1','head':3,'read':3,'at':2," +
+			"'last':{'room':'a:b','offset':2,'at':2,'from':'bob'}}]}");
+		sim.Client.MarkRead("a:b"); // a new member's receipt for the earlier message
+		Want.Equal(sim.Answer("read", "{'room':'a:b','epoch':'e1','head':3,'read':3,'at':2}")["offset"], 3);
+		sim.Push($"'messages':[{Entry(4)},{Entry(5, ",'edits':4")}]");
+		Want.Equal(sim.Client.Conversations[0].At, 4);
+	}
+
 	public static void ALobbyTakesASnapshotWhenItsLogHasAHole() {
 		var sim = new Sim().Connected();
 		var lobby = Sit(sim);

@@ -736,6 +736,10 @@ function grown(text, piece) {
 const AHEAD = 100;
 const SHOWN = 500;
 const PAGE = 100;
+const ENOUGH = 25;
+const MAX_PAGES = 40;
+/** @internal Whether an entry is a message, even a deleted one. */
+const isMessage = (e) => !e.edits && (e.body !== void 0 || !!e.deleted);
 /** @internal Whether an entry stands for one that this user is not to know. */
 const blank = (entry) => Object.keys(entry).every((key) => [
 	"room",
@@ -748,6 +752,8 @@ const shown = (entries) => entries.filter((e) => !e.edits && !e.reacted && !blan
 	...e,
 	state: "sent"
 }));
+/** Whether a page has no message, or mostly entries that are not shown, such as edits. */
+const sparse = (entries) => entries.length > 0 && (!entries.some(isMessage) || 2 * shown(entries).length < entries.length);
 /**
 * @internal
 * What is said in a room that lasts, from a position on: each entry once and in order, whatever the server says twice,
@@ -766,6 +772,7 @@ var Log = class {
 	#reading;
 	#most = SHOWN;
 	#bare = false;
+	#sparse = false;
 	#older;
 	#ended = false;
 	#rereading = /* @__PURE__ */ new Set();
@@ -902,6 +909,7 @@ var Log = class {
 		this.#head = Math.max(this.#head, head);
 		const last = this.#last ?? 0;
 		if (!this.#first) [this.#first, this.#room.more] = first ? [from, more] : [last + 1, last > 0];
+		if (first && more && this.#most && sparse(messages)) this.#bare = this.#sparse = true;
 		const entries = [...messages];
 		let end = Math.max(last, to);
 		for (const offset of [...this.#ahead.keys()].sort((a, b) => a - b)) {
@@ -933,17 +941,24 @@ var Log = class {
 		return this.#older;
 	}
 	async #back(read) {
-		const before = this.#first;
-		if (!this.#room.more) return false;
-		const { epoch, from, messages = [], more = false } = await read({ before });
-		if (epoch !== this.#epoch || this.#first !== before) return this.#room.more;
-		const older = shown(messages);
-		this.#entries = [...older, ...this.#entries];
-		this.#most += older.length;
-		this.#first = from;
-		this.#room.more = more;
-		this.show();
-		return more;
+		for (let pages = 0, found = 0; this.#room.more && found < ENOUGH && pages < MAX_PAGES; pages++) {
+			const before = this.#first;
+			const { epoch, from, messages = [], more = false } = await read(this.#sparse ? {
+				before,
+				messages_only: true
+			} : { before });
+			if (this.#ended || epoch !== this.#epoch || this.#first !== before) break;
+			const older = shown(messages);
+			this.#entries = [...older, ...this.#entries];
+			this.#most += older.length;
+			this.#first = from;
+			this.#room.more = more;
+			this.#sparse = sparse(messages);
+			this.show();
+			if (!this.#sparse) break;
+			found += messages.filter(isMessage).length;
+		}
+		return this.#room.more;
 	}
 	/** Gives entries: up to `read` they are of a page, and the others were pushed. */
 	#give(entries, last = entries.at(-1)?.offset ?? 0, read = 0) {
@@ -1190,13 +1205,13 @@ var Conversations = class {
 			...shown,
 			head: offset
 		};
-		if (!blank(entry) && !entry.reacted) now.at = at;
 		if (edits && edits === shown.last?.offset) now.last = {
 			...shown.last,
 			preview,
 			deleted
 		};
-		if (!edits && (entry.body !== void 0 || deleted)) {
+		if (isMessage(entry)) {
+			now.at = at;
 			now.last = {
 				room,
 				offset,
@@ -1223,7 +1238,10 @@ var Conversations = class {
 		const row = this.#rows.get(room);
 		const shown = row?.shown;
 		const to = shown ? Math.min(offset ?? shown.head, shown.head) : offset;
-		if (to === void 0 || shown && to <= shown.read && !shown.marked) return;
+		const last = shown?.last;
+		const earlier = !!last && last.offset < shown.read && last.from !== this.#on.user() && !row?.reported;
+		if (to === void 0 || shown && to <= shown.read && !shown.marked && !earlier) return;
+		if (row) row.reported = true;
 		if (shown && to === shown.head) this.#show(row, {
 			...shown,
 			read: to,

@@ -1,6 +1,6 @@
 import type { Conn } from "./conn.js";
 import { type MusterError, asError } from "./error.js";
-import { UNKNOWN_TARGET, blank } from "./log.js";
+import { UNKNOWN_TARGET, isMessage } from "./log.js";
 import type { Position } from "./outbox.js";
 import type { SafeStore } from "./storage.js";
 import type * as wire from "./wire.js";
@@ -41,6 +41,7 @@ interface Row {
   shown?: Conversation; // while the user belongs to it
   told: number; // when it was last heard of
   kept: number; // when the user's other devices, or this one, last changed how it is kept
+  reported?: boolean; // this client has sent a `read` for it
 }
 
 /**
@@ -231,9 +232,9 @@ export class Conversations {
     // the log does not have them any more
     if (offset > shown.head + 1) return given ? this.#owe(room, shown.read) : undefined;
     const now = { ...shown, head: offset };
-    if (!blank(entry) && !entry.reacted) now.at = at;
     if (edits && edits === shown.last?.offset) now.last = { ...shown.last, preview, deleted };
-    if (!edits && (entry.body !== undefined || deleted)) {
+    if (isMessage(entry)) {
+      now.at = at;
       now.last = { room, offset, from, at, count, preview, deleted };
       if (entry.from_erased) now.last = { ...now.last, from_erased: true };
       const me = this.#on.user();
@@ -250,7 +251,11 @@ export class Conversations {
     const row = this.#rows.get(room);
     const shown = row?.shown;
     const to = shown ? Math.min(offset ?? shown.head, shown.head) : offset;
-    if (to === undefined || (shown && to <= shown.read && !shown.marked)) return;
+    // A new member's position starts after the earlier messages, but only a `read` gives their senders a receipt.
+    const last = shown?.last;
+    const earlier = !!last && last.offset < shown.read && last.from !== this.#on.user() && !row?.reported;
+    if (to === undefined || (shown && to <= shown.read && !shown.marked && !earlier)) return;
+    if (row) row.reported = true;
     if (shown && to === shown.head) this.#show(row, { ...shown, read: to, unread: 0, mentions: 0 });
     this.#keep(room, [shown?.epoch ?? "", to]);
     this.#owe(room, to, true);

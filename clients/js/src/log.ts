@@ -9,15 +9,22 @@ import type * as wire from "./wire.js";
 const AHEAD = 100; // entries that wait for what is missing before them
 const SHOWN = 500; // entries that a room has at hand, beside those that the application has asked for
 const PAGE = 100;
+const ENOUGH = 25; // messages, after which one load of older entries stops
+const MAX_PAGES = 40; // per load; only a server that ignores `messages_only` needs more than two
 /** @internal */
 export const UNKNOWN_TARGET = 102;
 
+/** @internal Whether an entry is a message, even a deleted one. */
+export const isMessage = (e: wire.RoomMessage) => !e.edits && (e.body !== undefined || !!e.deleted);
 /** @internal Whether an entry stands for one that this user is not to know. */
 export const blank = (entry: wire.RoomMessage) =>
   Object.keys(entry).every((key) => ["room", "offset", "at", "count"].includes(key));
 /** Those entries that a room shows: an edit changes another one. */
 const shown = (entries: wire.RoomMessage[]) =>
   entries.filter((e) => !e.edits && !e.reacted && !blank(e)).map((e) => ({ ...e, state: "sent" as const }));
+/** Whether a page has no message, or mostly entries that are not shown, such as edits. */
+const sparse = (entries: wire.RoomMessage[]) =>
+  entries.length > 0 && (!entries.some(isMessage) || 2 * shown(entries).length < entries.length);
 
 /** @internal Whom a {@link Log} serves. */
 export interface LogReader {
@@ -48,7 +55,8 @@ export class Log {
   #ahead = new Map<number, wire.RoomMessage>(); // by offset
   #reading: Conn | undefined; // on which a page is on its way
   #most = SHOWN; // entries; 0: the room was not entered, and keeps none
-  #bare = false; // it was entered, and has none of what was said before
+  #bare = false; // it was entered, and has too few of the earlier messages
+  #sparse = false; // the oldest page was sparse, so the next one skips to the messages
   #older: Promise<boolean> | undefined;
   #ended = false;
   #rereading = new Set<number>(); // messages that grow, of which a piece was missed
@@ -168,6 +176,7 @@ export class Log {
     this.#head = Math.max(this.#head, head);
     const last = this.#last ?? 0;
     if (!this.#first) [this.#first, this.#room.more] = first ? [from, more] : [last + 1, last > 0];
+    if (first && more && this.#most && sparse(messages)) this.#bare = this.#sparse = true;
     const entries = [...messages];
     let end = Math.max(last, to);
     for (const offset of [...this.#ahead.keys()].sort((a, b) => a - b)) {
@@ -200,17 +209,22 @@ export class Log {
     return this.#older;
   }
   async #back(read: (how: Omit<wire.History, "room" | "user">) => Promise<wire.HistoryReply>): Promise<boolean> {
-    const before = this.#first;
-    if (!this.#room.more) return false;
-    const { epoch, from, messages = [], more = false } = await read({ before });
-    if (epoch !== this.#epoch || this.#first !== before) return this.#room.more; // the list is another one by now
-    const older = shown(messages);
-    this.#entries = [...older, ...this.#entries];
-    this.#most += older.length;
-    this.#first = from;
-    this.#room.more = more;
-    this.show();
-    return more;
+    for (let pages = 0, found = 0; this.#room.more && found < ENOUGH && pages < MAX_PAGES; pages++) {
+      const before = this.#first;
+      const page = await read(this.#sparse ? { before, messages_only: true } : { before });
+      const { epoch, from, messages = [], more = false } = page;
+      if (this.#ended || epoch !== this.#epoch || this.#first !== before) break; // the list is another one by now
+      const older = shown(messages);
+      this.#entries = [...older, ...this.#entries];
+      this.#most += older.length;
+      this.#first = from;
+      this.#room.more = more;
+      this.#sparse = sparse(messages);
+      this.show();
+      if (!this.#sparse) break;
+      found += messages.filter(isMessage).length;
+    }
+    return this.#room.more;
   }
 
   /** Gives entries: up to `read` they are of a page, and the others were pushed. */

@@ -43,7 +43,7 @@ class Talks {
     const behind = log.filter((m) => m.body && m.offset > read && m.from !== "alice");
     const last = log.findLast((m) => m.body);
     return {
-      room, epoch, head: log.length, at: log.at(-1).at, read, unread: behind.length || undefined,
+      room, epoch, head: log.length, at: (last ?? log[0]).at, read, unread: behind.length || undefined,
       mentions: behind.filter((m) => m.mentions?.includes("alice")).length || undefined,
       last: last &&
         { room, offset: last.offset, from: last.from, at: last.at, count: last.count, preview: last.preview },
@@ -127,7 +127,7 @@ test("the list: the latest first, with what is unread, and another one after eac
   );
   s.say(talks.write("team:b", "bob", { edits: 4, preview: "all!" }),
     talks.write("team:b", "bob", { edits: 2, preview: "1" }));
-  assert.deepEqual(short(m.conversations)[0], "b 2+1 all!");
+  assert.deepEqual(short(m.conversations), ["c 0+0 undefined", "b 2+1 all!", "a 0+0 hi alice"], "edits move nothing");
   s.say({ push: { conversations: [{ room: "team:b", gone: true }] } });
   assert.deepEqual(short(m.conversations), ["c 0+0 undefined", "a 0+0 hi alice"]);
   assert.deepEqual(s.sent.length, 1);
@@ -473,4 +473,20 @@ test("reading the entry that removes the user is no error", async () => {
   s.say({ id: s.of("read")[0].id, error: { code: 102, name: "UNKNOWN_TARGET", message: "there is no room team:a" } });
   await turn();
   assert.deepEqual(m.events("error"), []);
+});
+
+test("a new member reports once that they have read the messages from before they joined", async () => {
+  const talks = new Talks();
+  talks.join("team:a");
+  talks.say("team:a", "bob", "a question");
+  talks.write("team:a", undefined, { members: [{ user: "alice", role: "member" }] });
+  talks.read("team:a", 3);
+  const m = listener();
+  const s = await up(m, { conversations: talks.page() });
+  for (let i = 0; i < 2; i++) {
+    m.read("team:a");
+    await talks.answer(s);
+    await pass(2_000);
+  }
+  assert.deepEqual(s.of("read").map((c) => c.read.offset), [3]);
 });

@@ -146,6 +146,7 @@ export class Hall {
   entries = [];
   epoch = "0000000000000001";
   began = undefined;
+  old = false; // the server ignores `messages_only`
   answered = new Set();
   #read = new Map(); // pages on their way
   say(body, at = 1_000 + this.entries.length, from = "bob", client_id = undefined) {
@@ -158,8 +159,14 @@ export class Hall {
     const { offset, at } = this.entries.find((m) => m.client_id === client_id);
     return { client_id, epoch: this.epoch, offset, at };
   }
-  page({ after, before, limit = 50 }) {
+  page({ after, before, limit = 50, messages_only }) {
     const head = this.entries.length;
+    if (messages_only && !this.old) {
+      const to = (before ?? head + 1) - 1;
+      const all = this.entries.slice(0, to).filter((m) => m.body !== undefined && !m.edits);
+      const [messages, more] = [all.slice(-limit), all.length > limit];
+      return { room: ROOM, epoch: this.epoch, head, from: more ? messages[0].offset : 1, to, more, messages };
+    }
     const from = after === undefined ? Math.max(1, (before ?? head + 1) - limit) : after + 1;
     const to = after === undefined ? (before ?? head + 1) - 1 : Math.min(head, after + limit);
     const more = after === undefined ? from > 1 : to < head;

@@ -322,3 +322,32 @@ test("stream joins the pieces that wait, and splits no character", async () => {
     s.of("append").map(({ append }) => [append.at, append.text ?? append.end]), [[0, "ë"], [2, "😀bc"], [8, true]],
   );
 });
+
+for (const old of [false, true]) {
+  test(`opening and paging back skip edits and placeholders, with ${old ? "an old" : "a new"} server`, async () => {
+    const hall = Object.assign(new Hall(), { old });
+    const others = (n) => {
+      for (let i = 0; i < n; i++) {
+        hall.entries.push({ room: ROOM, offset: hall.entries.length + 1, at: 1, ...(i % 2 && { edits: 1, body: 1 }) });
+      }
+    };
+    for (const n of numbers(1, 10)) hall.say(n);
+    others(200);
+    for (const n of numbers(11, 60)) hall.say(n);
+    others(200);
+    const m = listener();
+    const room = m.enter(ROOM);
+    const s = await up(m, entered);
+    const answer = async () => {
+      for (let i = 0; i < 6; i++) await hall.answer(s).then(() => pass(200));
+    };
+    await answer();
+    assert.deepEqual([bodies(room), room.more], [numbers(11, 60), true]);
+    assert.equal(s.of("history").length, old ? 5 : 2);
+    const more = m.older(ROOM);
+    await answer();
+    assert.deepEqual([await more, bodies(room)], [false, numbers(1, 60)]);
+    s.say(hall.say(61));
+    assert.deepEqual([bodies(room).at(-1), m.events("error")], [61, []]);
+  });
+}

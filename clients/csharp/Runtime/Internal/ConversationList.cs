@@ -13,6 +13,7 @@ namespace Muster.Internal {
 		readonly MusterClient client;
 		readonly Dictionary<string, Conversation> rows = new Dictionary<string, Conversation>();
 		readonly Dictionary<string, ulong> owed = new Dictionary<string, ulong>(); // what to say of reading, by room
+		readonly HashSet<string> reported = new HashSet<string>(); // rooms for which this client has sent a Read
 		// Since the last connect; the settings are those that were pushed.
 		readonly HashSet<string> listed = new HashSet<string>(), gone = new HashSet<string>();
 		readonly Dictionary<string, ulong> early = new Dictionary<string, ulong>(); // first offsets heard before listed
@@ -109,13 +110,13 @@ namespace Muster.Internal {
 
 		void Count(Conversation now, RoomMessage entry) {
 			now.Head = entry.Offset;
-			if (!Log.Blank(entry) && entry.Reacted.Count == 0) now.At = entry.At;
 			if (entry.Edits != 0 && entry.Edits == now.Last?.Offset) {
 				now.Last = now.Last.Copy();
 				now.Last.Preview = entry.Preview;
 				now.Last.Deleted = entry.Deleted;
 			}
-			if (entry.Edits != 0 || (entry.Body.IsNull && !entry.Deleted)) return;
+			if (!Log.IsMessage(entry)) return;
+			now.At = entry.At;
 			now.Last = entry.Copy();
 			now.Last.Body = JsonValue.Null;
 			if (entry.From == client.User) return;
@@ -133,7 +134,9 @@ namespace Muster.Internal {
 				var unmark = new ConversationSet { Room = room, Marked = false };
 				client.Loop.Then(client.Sending.Call(unmark), done => { }, client.Report);
 			}
-			if (to == null || to <= known?.Read) return;
+			// A new member's position starts after the earlier messages, but only a Read gives their senders a receipt.
+			var earlier = reported.Add(room) && known?.Last?.Offset < known?.Read && known.Last.From != client.User;
+			if (to == null || (to <= known?.Read && !earlier)) return;
 			if (to == known?.Head) {
 				Change(room, now => {
 					now.Read = now.Head;
@@ -183,6 +186,7 @@ namespace Muster.Internal {
 		void Drop(string room) {
 			rows.Remove(room);
 			owed.Remove(room);
+			reported.Remove(room);
 			client.Rooms.Unfollow(room);
 			Changed();
 		}

@@ -36,6 +36,9 @@ namespace Muster.Internal {
 		public static bool Blank(RoomMessage entry) => entry.Body.IsNull &&
 			entry.ToJson().Members.All(m => m.Key == "room" || m.Key == "offset" || m.Key == "at" || m.Key == "count");
 
+		/// <summary>Whether an entry is a message, even a deleted one.</summary>
+		public static bool IsMessage(RoomMessage entry) => entry.Edits == 0 && (!entry.Body.IsNull || entry.Deleted);
+
 		public void ShowIn(Room room) {
 			Shown = room == null ? null : new Transcript(client, room);
 			if (last != null) Shown?.BeginAfter(Last);
@@ -95,7 +98,7 @@ namespace Muster.Internal {
 			if (rewound) return true;
 			head = Math.Max(head, page.Head);
 			var first = last == null;
-			if (first) Shown?.BeginAt(page.From, page.More);
+			if (first) Shown?.BeginWith(page);
 			ulong before = Last, end = Math.Max(before, page.To);
 			var entries = page.Messages.Where(m => m.Offset > before).ToList();
 			foreach (var entry in ahead.Values.ToList()) {

@@ -9,21 +9,31 @@ namespace Muster.Internal {
 	/// The latest entries of a log as a room shows them: edits, reactions and pieces change earlier ones.
 	/// </summary>
 	sealed class Transcript {
+		// One load of older entries stops after this many messages or pages. Only a server that ignores MessagesOnly
+		// needs more than two pages.
+		const int Enough = 25, MaxPages = 40;
+
 		readonly MusterClient client;
 		readonly Room room;
 		readonly HashSet<ulong> rereading = new HashSet<ulong>(); // messages that grow, of which a piece was missed
 		int most = 500; // entries; more if the application asks for older ones
 		ulong first; // the oldest offset that was looked at
-		bool bare; // it has none of what was said before the room was entered
+		bool bare; // it has too few of the messages from before the room was entered
+		bool sparse; // the oldest page was sparse, so the next one skips to the messages
 
 		public Transcript(MusterClient client, Room room) {
 			this.client = client;
 			this.room = room;
 		}
 
-		public void BeginAt(ulong offset, bool more) {
+		void BeginAt(ulong offset, bool more) {
 			first = offset;
 			room.More = more;
+		}
+
+		public void BeginWith(HistoryReply latest) {
+			BeginAt(latest.From, latest.More);
+			bare = sparse = latest.More && IsSparse(latest.Messages);
 		}
 
 		public void BeginAfter(ulong offset) {
@@ -39,16 +49,25 @@ namespace Muster.Internal {
 		}
 
 		public async Task<bool> Older() {
-			var before = first;
-			if (!room.More) return false;
-			var page = await client.Loop.Result(client.Sending.Call(new History { Room = room.Id, Before = before }));
-			if (first != before) return room.More; // the list is another one by now
-			var older = page.Messages.Where(Stands).ToList();
-			most += older.Count;
-			BeginAt(page.From, page.More);
-			room.Show(older.Concat(room.Messages).ToList());
-			return page.More;
+			for (int pages = 0, found = 0; room.More && found < Enough && pages < MaxPages; pages++) {
+				var before = first;
+				var request = new History { Room = room.Id, Before = before, MessagesOnly = sparse };
+				var page = await client.Loop.Result(client.Sending.Call(request));
+				if (first != before) break; // the list is another one by now
+				var older = page.Messages.Where(Stands).ToList();
+				most += older.Count;
+				BeginAt(page.From, page.More);
+				sparse = IsSparse(page.Messages);
+				room.Show(older.Concat(room.Messages).ToList());
+				if (!sparse) break;
+				found += older.Count(Log.IsMessage);
+			}
+			return room.More;
 		}
+
+		/// <summary>Whether a page has no message, or mostly entries that are not shown, such as edits.</summary>
+		static bool IsSparse(List<RoomMessage> entries) =>
+			entries.Count > 0 && (!entries.Any(Log.IsMessage) || 2 * entries.Count(Stands) < entries.Count);
 
 		static bool Stands(RoomMessage entry) => entry.Edits == 0 && entry.Reacted.Count == 0 && !Log.Blank(entry);
 
