@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"slices"
 
 	"muster/actors/chat/history"
@@ -93,8 +92,6 @@ func (r *Room) lastMessage(m *schema.Member, rows core.Rows) (last *wire.RoomMes
 		offset, sentAt = private.LastMessage, private.At
 	}
 	switch {
-	case offset == 0:
-		sentAt = r.head.CreatedAt
 	case offset < max(r.firstReadable(m), r.head.First):
 	case private != nil:
 		last = previewOf(history.Reader{Rows: rows, Number: m.Number}.View(offset).GetMessage())
@@ -104,7 +101,7 @@ func (r *Room) lastMessage(m *schema.Member, rows core.Rows) (last *wire.RoomMes
 		}
 		last = r.preview
 	}
-	return last, cmp.Or(last.GetAt(), uint64(sentAt)) // an earlier release set Head.At for other entries too
+	return last, uint64(sentAt)
 }
 
 // previewOf returns a message as a conversation list shows it, or nil if m is nil.
