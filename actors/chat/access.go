@@ -8,6 +8,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
+	"muster/clients/wire"
 )
 
 // Access decides whether a caller may send a command at all. Other callers get the same reply as for a room that does
@@ -80,11 +81,74 @@ func CanSend(s *Step, me *schema.Member) kernel.Reply {
 		return kernel.Reject(core.Denied, "only moderators can send to this room")
 	case !me.InAudience(settings.Send, s.Now):
 		return kernel.Reject(core.Denied, "only members can send to this room")
-	case me.MutedUntil > s.Now:
+	}
+	return NotMuted(s, me)
+}
+
+// CanWrite is the Rule for content other than messages that a user shows to others, such as the document or an invite:
+// the room is open and the caller is not muted. The backend always passes.
+func CanWrite(s *Step, me *schema.Member) kernel.Reply {
+	if r := NotClosed(s, me); !r.OK() {
+		return r
+	}
+	return NotMuted(s, me)
+}
+
+// NotClosed is the Rule that the room is open. The backend always passes.
+func NotClosed(s *Step, _ *schema.Member) kernel.Reply {
+	if !s.In.Backend && s.room.settings.GetClosed() {
+		return kernel.Reject(core.Denied, "the room is closed")
+	}
+	return kernel.Reply{}
+}
+
+// NotMuted is the Rule that the caller is not muted. The backend always passes.
+func NotMuted(s *Step, me *schema.Member) kernel.Reply {
+	if !s.In.Backend && me.MutedUntil > s.Now {
 		return kernel.Reject(core.Denied, "the user is muted for another %d ms", me.MutedUntil-s.Now)
 	}
 	return kernel.Reply{}
 }
+
+// respectsFinal is the Rule that only the backend makes a ban, mute or closure final, or changes one that is. A client
+// may repeat a final ban or mute, which changes nothing. CheckAdmission protects final bans from the commands that add
+// members.
+func respectsFinal(s *Step, _ *schema.Member) kernel.Reply {
+	if isApplication(s) {
+		return kernel.Reply{}
+	}
+	if m, ok := s.Request().(interface{ GetFinal() bool }); ok && m.GetFinal() {
+		return kernel.Reject(core.Denied, "%s.final: only the backend can set it", s.In.Command.Name())
+	}
+	switch m := s.Request().(type) {
+	case *wire.RoomRemove:
+		for _, user := range m.Users {
+			if target := s.Member(user); target.HasFinalBan(s.Now) && target.BannedUntil != banEnd(m) {
+				return rejectFinal("the ban of " + user)
+			}
+		}
+	case *wire.RoomMute:
+		for _, user := range m.Users {
+			if target := s.Member(user); target.HasFinalMute(s.Now) && target.MutedUntil != muteEnd(m) {
+				return rejectFinal("the mute of " + user)
+			}
+		}
+	case *wire.RoomSet, *wire.RoomEnd:
+		if s.room.hasFinalClosure() {
+			return rejectFinal("the closure of the room")
+		}
+	}
+	return kernel.Reply{}
+}
+
+func rejectFinal(what string) kernel.Reply {
+	return kernel.Reject(core.Denied, "%s is final; only the backend can change it", what)
+}
+
+// isApplication reports whether the caller is the backend itself, and not a game server with some of its permissions.
+func isApplication(s *Step) bool { return s.In.Backend && !s.GameServer }
+
+func (r *Room) hasFinalClosure() bool { return r.head.ClosedFinal && r.settings.GetClosed() }
 
 // rank returns the role with which the caller acts.
 func (s *Step) rank(me *schema.Member) schema.Role {
@@ -112,6 +176,15 @@ func (s *Step) IsInvited(user string) bool {
 func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
 	m := core.Read[schema.Member](rows, schema.MemberRow(user))
 	return r.Exists() && m.InAudience(r.settings.Enter, now.UnixMilli()) && !r.isConcealed(m)
+}
+
+// ShowsTyping reports whether others may see that an occupant is typing: the room is open and the user is not muted.
+func (r *Room) ShowsTyping(now time.Time, user string, rows core.Rows) bool {
+	m := r.members[user]
+	if m == nil {
+		m = core.Read[schema.Member](rows, schema.MemberRow(user))
+	}
+	return !r.settings.GetClosed() && m.MutedUntil <= now.UnixMilli()
 }
 
 // hidesEarlierHistory reports whether members can read only the entries since they joined. A direct room does this so

@@ -21,7 +21,7 @@ type Command[M any] struct {
 	Rules  []Rule
 	Handle func(s *Step, me *schema.Member, m M) kernel.Reply // required
 
-	// Retry replaces the default answer to a retry. It is called only if the caller can still see the room.
+	// Retry replaces the default answer to a retry. It is called only if the caller still has Access.
 	Retry func(s *Step, me *schema.Member, m M, first *kernel.DedupeRecord) kernel.Reply
 	// OwnDedupe means that Handle recognizes retries itself, so the room does not record the client ID.
 	OwnDedupe bool

@@ -46,7 +46,7 @@ func (s *Step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
 	switch me := s.Member(s.In.User); {
 	case s.command == nil || !canSeeState(s, me):
 		return kernel.Reply{}
-	case s.command.retry != nil:
+	case s.command.retry != nil && s.command.access(s, me):
 		return s.command.retry(s, me, first)
 	case s.command.stateField != nil:
 		return s.ReplyWithState()

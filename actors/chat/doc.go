@@ -17,6 +17,8 @@
 //	Step.CheckAdmission  decides whether users can become members; Step.SetRole accepts no others
 //	Step.removeMessage   removes a message that is deleted, erased or expired
 //
+// Closing and mutes apply through the rules CanSend, for messages, and CanWrite, for all other content.
+//
 // # Reading order
 //
 //	schema/                     the rows and messages

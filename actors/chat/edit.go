@@ -113,7 +113,7 @@ func (s *Step) removeMessage(e *schema.Entry, expired bool) {
 	for _, cleanup := range messageCleanups {
 		cleanup(s, e)
 	}
-	if !expired && e.Counts() && s.causesPush(e.Message.Mentions) {
+	if (!expired || mayAwaitPush(s, e)) && e.Counts() && s.causesPush(e.Message.Mentions) {
 		unread.PlanDeletion(s.head, s.Now, e.Message.Offset)
 	}
 }

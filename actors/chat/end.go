@@ -24,6 +24,7 @@ func init() {
 		Access: func(s *Step, me *schema.Member) bool { return s.head.EndedAt != 0 || Members(s, me) },
 		Rules: []Rule{
 			whileExists(NotDirect), whileExists(RequireRole(schema.Owner, "only the owner can end a room")),
+			respectsFinal,
 		},
 		Handle: handleEnd,
 	})
@@ -41,6 +42,9 @@ func whileExists(rule Rule) Rule {
 func handleEnd(s *Step, _ *schema.Member, _ *wire.RoomEnd) kernel.Reply {
 	if s.room.Exists() {
 		s.End()
+	} else if s.head.ReservedUntil != 0 && isApplication(s) {
+		s.head.ReservedUntil = 0
+		s.releaseMembers()
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomEnd{RoomEnd: &wire.Empty{}}}}
 }
@@ -58,9 +62,9 @@ func (s *Step) End() {
 	if s.extended() {
 		s.ext.End()
 	}
-	ephemeral := h.Ephemeral
+	ephemeral, reserved := h.Ephemeral, reservedUntil(s)
 	s.room.reset()
-	h.EndedAt, h.Ephemeral, s.Effects.RevokedAll = s.Now, ephemeral, true
+	h.EndedAt, h.Ephemeral, h.ReservedUntil, s.Effects.RevokedAll = s.Now, ephemeral, reserved, true
 	for _, at := range singleRows {
 		s.Write(at, nil)
 	}
@@ -70,6 +74,20 @@ func (s *Step) End() {
 		s.deleteRows(dedupeRowsFrom(0), dedupeRowsFrom(s.Now+2*kernel.MaxIDAhead.Milliseconds()))
 	}
 	s.releaseMembers()
+}
+
+// reservedUntil returns how long a room that ends now must keep its ID beyond the usual time, or 0.
+//
+// A client can create a room with a generated ID again, by repeating its client ID, and so shed final bans and mutes. A
+// lobby rejects an expired client ID. Any other room keeps its ID until the backend ends it too.
+func reservedUntil(s *Step) int64 {
+	switch generated := len(s.room.id) == len(wire.RoomName(wire.KindOf(s.room.id))); {
+	case !s.head.HadFinal || isApplication(s) || !generated:
+		return 0
+	case s.room.IsLobby():
+		return s.Now + reservedFor.Milliseconds()
+	}
+	return wire.NoEnd
 }
 
 // Discard ends a room that has never had a member, and frees its ID at once.
@@ -96,9 +114,11 @@ func (s *Step) releaseMembers() {
 	if s.head.Ephemeral {
 		free = s.head.EndedAt + ephemeralFor
 	}
-	switch {
+	switch free = max(free, s.head.ReservedUntil); {
 	case n == listsPerStep:
 		s.head.MaintenanceAt = s.Now + 1
+	case free == wire.NoEnd:
+		s.head.MaintenanceAt = 0
 	case s.Now < free:
 		s.head.MaintenanceAt = free
 	default:

@@ -61,6 +61,16 @@ func (r *Room) vacancies() int { return max(r.maxMembers()-int(r.head.Members), 
 // CheckAdmission is the gate for admitting members. It decides whether all the users can become members, whichever
 // command brings them. A direct room always has room for its two users. Call it once, with all new members of the step.
 func (s *Step) CheckAdmission(users []string) kernel.Reply {
+	for _, user := range users {
+		if !isApplication(s) && s.Member(user).HasFinalBan(s.Now) {
+			return rejectFinal("the ban of " + user)
+		}
+	}
+	if len(users) > 0 && s.head.Offset > 0 { // a room can be created closed, with its members
+		if r := NotClosed(s, nil); !r.OK() {
+			return r
+		}
+	}
 	if len(users) > s.room.vacancies() && !s.room.isDirect() {
 		return kernel.Reject(core.Limit, "the room can have at most %d members", s.room.maxMembers())
 	}
@@ -104,11 +114,12 @@ func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (cha
 			s.head.JoinRequests--
 			s.WriteHead()
 		}
+		m.BanFinal = m.HasFinalBan(s.Now) && bannedUntil > s.Now
 		m.BannedUntil, m.Asking = bannedUntil, false
 		s.assignRole(user, m, role)
 		s.syncReceipt(user, m)
 		s.Write(schema.MemberRow(user), m)
-		if role < before || bannedUntil != 0 {
+		if before == schema.NoRole && bannedUntil != 0 { // assignRole has done this for a member
 			s.Effects.Revoked = append(s.Effects.Revoked, user)
 		}
 		if before == schema.NoRole || role == schema.NoRole {
@@ -139,8 +150,13 @@ func (s *Step) assignRole(user string, m *schema.Member, role schema.Role) {
 		h.LastJoin, m.Since = h.Offset+1, h.Offset+1
 		m.Read, m.ReadCount, m.ReadSent = m.Since, h.Count, m.Sent
 	}
+	if role < m.Role {
+		s.Effects.Revoked = append(s.Effects.Revoked, user)
+	}
 	if m.Role = role; role == schema.Owner {
-		h.Owner, m.MutedUntil = user, 0 // no member could unmute the owner
+		if h.Owner = user; !m.HasFinalMute(s.Now) {
+			m.MutedUntil = 0 // no member could unmute the owner
+		}
 	} else if h.Owner == user {
 		h.Owner = ""
 	}

@@ -17,10 +17,10 @@ func init() {
 		Handle: handleAdd, Retry: retryAdd,
 	})
 	Register((*wire.Command).GetRoomRemove, Command[*wire.RoomRemove]{
-		Access: Members, Rules: []Rule{NotDirect, outranksTargets("remove")}, Handle: handleRemove,
+		Access: Members, Rules: []Rule{NotDirect, outranksTargets("remove"), respectsFinal}, Handle: handleRemove,
 	})
 	Register((*wire.Command).GetRoomMute, Command[*wire.RoomMute]{
-		Access: Members, Rules: []Rule{NotDirect, outranksTargets("mute")}, Handle: handleMute,
+		Access: Members, Rules: []Rule{NotDirect, outranksTargets("mute"), respectsFinal}, Handle: handleMute,
 	})
 	Register((*wire.Command).GetRoomMembers, Command[*wire.RoomMembers]{Access: Members, Handle: handleMembers})
 }
@@ -109,29 +109,62 @@ func (s *Step) replyToAdd(refused []string) kernel.Reply {
 	return r
 }
 
-// handleRemove ends memberships and join requests, and starts or lifts bans.
-func handleRemove(s *Step, _ *schema.Member, m *wire.RoomRemove) kernel.Reply {
-	bannedUntil := int64(0)
-	if m.Ban {
-		bannedUntil = int64(min(cmp.Or(m.Until, wire.NoEnd), wire.NoEnd))
+// banEnd returns when the requested ban ends, in Unix ms, or 0 if the request has no ban.
+func banEnd(m *wire.RoomRemove) int64 {
+	if !m.Ban {
+		return 0
 	}
-	s.LogMembers(s.SetRole(SortedSet(m.Users), schema.NoRole, bannedUntil))
+	return int64(min(cmp.Or(m.Until, wire.NoEnd), wire.NoEnd))
+}
+
+// muteEnd returns when the requested mute ends, in Unix ms.
+func muteEnd(m *wire.RoomMute) int64 { return int64(min(m.Until, wire.NoEnd)) }
+
+// handleRemove ends memberships and join requests, and starts or lifts bans. A final ban stays final until it ends.
+func handleRemove(s *Step, _ *schema.Member, m *wire.RoomRemove) kernel.Reply {
+	users := SortedSet(m.Users)
+	s.LogMembers(s.SetRole(users, schema.NoRole, banEnd(m)))
+	if m.Final {
+		for _, user := range users {
+			target := s.Member(user)
+			target.BanFinal = true
+			s.Write(schema.MemberRow(user), target)
+		}
+		noteFinal(s)
+	}
 	return s.ReplyWithState()
 }
 
-// handleMute prevents members from sending until a given time.
+// handleMute prevents users from writing until a given time. A final mute stays final until it ends.
+//
+// The mute of a user who is not a member is stored without an entry, so that quitting first does not evade it. A client
+// can mute only users whom the room already names, and so cannot create rows.
 func handleMute(s *Step, _ *schema.Member, m *wire.RoomMute) kernel.Reply {
 	var changes []*wire.MemberChange
-	until := int64(min(m.Until, wire.NoEnd))
+	until := muteEnd(m)
 	for _, user := range SortedSet(m.Users) {
-		if target := s.Member(user); target.IsMember() && ifFuture(target.MutedUntil, s.Now) != ifFuture(until, s.Now) {
-			target.MutedUntil = until
-			changes = append(changes, s.DescribeMember(user, target))
-			s.Write(schema.MemberRow(user), target)
+		target := s.Member(user)
+		moves := ifFuture(target.MutedUntil, s.Now) != ifFuture(until, s.Now)
+		known := target.IsMember() || target.LastNamed != 0 || target.LastEntry != 0 || target.MutedUntil != 0
+		if !moves && !m.Final || !known && !s.In.Backend {
+			continue
 		}
+		target.MuteFinal = until > s.Now && (m.Final || target.HasFinalMute(s.Now))
+		if target.MutedUntil = until; moves && target.IsMember() {
+			changes = append(changes, s.DescribeMember(user, target))
+		}
+		s.RememberUser(user, target)
 	}
-	s.LogMembers(changes)
+	if s.LogMembers(changes); m.Final {
+		noteFinal(s)
+	}
 	return kernel.Reply{}
+}
+
+// noteFinal records that the room has a final ban, mute or closure. See reservedUntil.
+func noteFinal(s *Step) {
+	s.head.HadFinal = true
+	s.WriteHead()
 }
 
 // handleMembers returns a page of members. Moderators can list bans and join requests instead.
@@ -150,6 +183,7 @@ func handleMembers(s *Step, me *schema.Member, m *wire.RoomMembers) kernel.Reply
 			page.Members = append(page.Members, &wire.RoomMember{
 				User: at.ID, Role: row.RoleName(), Since: row.Since,
 				BannedUntil: ifFuture(row.BannedUntil, s.Now), MutedUntil: ifFuture(row.MutedUntil, s.Now),
+				BanFinal: row.HasFinalBan(s.Now), MuteFinal: row.HasFinalMute(s.Now),
 			})
 		}
 	}

@@ -32,7 +32,7 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 	switch {
 	case target == nil || target.Message.Deleted:
 		return rejectNoMessage("react.offset")
-	case s.room.settings.GetClosed() || me.MutedUntil > s.Now:
+	case s.room.settings.GetClosed() || !NotMuted(s, me).OK():
 		return CanSend(s, me)
 	}
 	counts, keys := reader.Reactions(target)

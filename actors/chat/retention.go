@@ -51,3 +51,10 @@ func (s *Step) trimOnSend() {
 		s.head.MaintenanceAt = max(next, s.Now+time.Minute.Milliseconds())
 	}
 }
+
+// mayAwaitPush reports whether a notifier may still hold the preview of a message that expires. A notifier holds only
+// the last message and a mention. Older messages are skipped, so that routine trimming starts no push rounds.
+func mayAwaitPush(s *Step, e *schema.Entry) bool {
+	m := e.Message
+	return (m.Offset == s.head.LastMessage || len(m.Mentions) > 0) && s.Now-int64(m.At) < (48*time.Hour).Milliseconds()
+}

@@ -13,7 +13,23 @@ import (
 )
 
 func init() {
-	Register((*wire.Command).GetRoomSet, Command[*wire.RoomSet]{Access: Members, Handle: handleSet})
+	Register((*wire.Command).GetRoomSet, Command[*wire.RoomSet]{
+		Access: Members, Rules: []Rule{respectsFinal, canChangeDocument}, Handle: handleSet,
+	})
+}
+
+// canChangeDocument is the Rule that a room.set with a document comes from a moderator who can write. The request that
+// reopens a room can also change its document.
+func canChangeDocument(s *Step, me *schema.Member) kernel.Reply {
+	switch m := s.In.Command.GetRoomSet(); {
+	case m.Document == nil:
+		return kernel.Reply{}
+	case !s.HasRole(me, schema.Moderator):
+		return kernel.Reject(core.Denied, "only moderators can change the document")
+	case m.Settings != nil && m.Settings.Closed != nil && !*m.Settings.Closed:
+		return NotMuted(s, me)
+	}
+	return CanWrite(s, me)
 }
 
 // handleSet changes the settings and the document atomically. Each part of the document requires its own role.
@@ -33,6 +49,9 @@ func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 	if !r.OK() {
 		return r
 	}
+	if proto.Size(m.Settings)+proto.Size(m.Document) == 0 {
+		return s.ReplyWithState()
+	}
 	change := &wire.RoomChange{}
 	if m.Document != nil {
 		if r = s.patchDocument(m.Document, s.rank(me)); !r.OK() {
@@ -41,7 +60,11 @@ func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 		change.Document = &wire.RoomDocument{Public: m.Document.Public, Members: m.Document.Members}
 	}
 	if m.Settings != nil {
+		stays := s.room.hasFinalClosure()
 		change.Settings = s.changeSettings(m.Settings)
+		if s.head.ClosedFinal = (stays || m.Final) && s.room.settings.GetClosed(); m.Final {
+			noteFinal(s)
+		}
 	}
 	// Subscribers who are not members must not receive the members' part.
 	s.fetchRequired = m.Document.GetMembers() != "" && (s.room.settings.Enter == "everyone" || s.Effects.RevokedAll)
@@ -70,7 +93,7 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 // applySettings stores a change of the settings, and returns it as applied.
 func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	current, defaults := s.room.settings, s.Env.Defaults
-	if change = proto.CloneOf(change); change != nil && !s.In.Backend {
+	if change = proto.CloneOf(change); change != nil && !isApplication(s) {
 		restrictSettings(change, current, defaults)
 	}
 	if change.GetKeepMs() == wire.NoEnd && change.KeepBytes == nil && current.KeepBytes == nil {

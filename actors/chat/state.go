@@ -40,9 +40,12 @@ func (s *Step) ReplyWithState() kernel.Reply {
 // that a later step changes, because it reaches an edge node in the same process without being encoded.
 func (s *Step) Snapshot() *wire.RoomState {
 	me, h := s.Member(s.In.User), s.head
+	if !canSeeState(s, me) { // the caller repeats a command, such as room.create, after losing access
+		return &wire.RoomState{Room: s.room.id}
+	}
 	state := &wire.RoomState{
 		Room: s.room.id, Members: h.Members, Role: me.RoleName(), Settings: proto.CloneOf(s.room.settings),
-		Asking: me.Asking, MutedUntil: ifFuture(me.MutedUntil, s.Now),
+		Asking: me.Asking, MutedUntil: ifFuture(me.MutedUntil, s.Now), ClosedFinal: s.room.hasFinalClosure(),
 	}
 	if d := new(wire.RoomDocument); s.ReadRow(schema.DocumentRow(), d) {
 		document.Redact(d, s.rank(me))

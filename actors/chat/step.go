@@ -45,6 +45,9 @@ type Step struct {
 	Out     kernel.Output
 	Effects *Effects
 
+	// GameServer means that In.Backend is set for a lobby's game server, which has only some of the backend's rights.
+	GameServer bool
+
 	room    *Room
 	head    *schema.Head // the room's
 	ext     Extension    // may be nil

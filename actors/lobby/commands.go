@@ -13,9 +13,9 @@ import (
 )
 
 func init() {
-	register((*wire.Command).GetLobbySeat, (*step).handleSeat)
-	register((*wire.Command).GetLobbyReady, (*step).handleReady)
-	register((*wire.Command).GetLobbyStart, (*step).handleStart, ownerOnly)
+	register((*wire.Command).GetLobbySeat, (*step).handleSeat, chat.NotClosed)
+	register((*wire.Command).GetLobbyReady, (*step).handleReady, unlessWithdrawing(chat.NotClosed))
+	register((*wire.Command).GetLobbyStart, (*step).handleStart, ownerOnly, unlessWithdrawing(chat.NotClosed))
 	register((*wire.Command).GetLobbyOwner, (*step).handleOwner, ownerOnly)
 }
 
@@ -41,6 +41,19 @@ func seatedInLobby(s *chat.Step, me *schema.Member) kernel.Reply {
 		return rejectNoSeat()
 	}
 	return kernel.Reply{}
+}
+
+// unlessWithdrawing returns a chat.Rule that exempts a request which only takes back a ready flag, a start, a
+// reservation or an invite.
+func unlessWithdrawing(rule chat.Rule) chat.Rule {
+	return func(s *chat.Step, me *schema.Member) kernel.Reply {
+		c := s.In.Command
+		if c.GetLobbyReady() != nil && !c.GetLobbyReady().Ready || c.GetLobbyStart().GetCancel() ||
+			c.GetLobbyReserve().GetEnd() || c.GetLobbyInvite().GetEnd() {
+			return kernel.Reply{}
+		}
+		return rule(s, me)
+	}
 }
 
 // authorizeQuery applies the checks of a lobby command to a query.

@@ -18,8 +18,8 @@ const defaultInviteMs = 600_000
 
 func init() {
 	register((*wire.Command).GetLobbyReserve, (*step).handleReserve,
-		chat.RequireRole(schema.Moderator, "only moderators can reserve seats"))
-	register((*wire.Command).GetLobbyInvite, (*step).handleInvite)
+		chat.RequireRole(schema.Moderator, "only moderators can reserve seats"), unlessWithdrawing(chat.NotClosed))
+	register((*wire.Command).GetLobbyInvite, (*step).handleInvite, unlessWithdrawing(chat.CanWrite))
 }
 
 // handleReserve reserves seats, or ends reservations.

@@ -2,10 +2,12 @@ package lobby
 
 import (
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
+	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -111,9 +113,13 @@ func (s *step) annotateFull(r kernel.Reply) kernel.Reply {
 	return r
 }
 
-// withSeatData patches the caller's seat data and makes a change: both or neither.
+// withSeatData patches the caller's seat data and makes a change: both or neither. A change of the public part is
+// content, but a patch that changes nothing is not, so a muted player can still repeat their join.
 func (s *step) withSeatData(patch *wire.MemberData, change func() kernel.Reply) kernel.Reply {
 	data, r := s.seats().PatchData(s.caller(), patch)
+	if data != nil && data.Public != s.seats().PublicData(s.caller()) && s.room.Head().Offset > 0 {
+		r = chat.CanWrite(&s.chat, s.chat.Member(s.caller()))
+	}
 	if !r.OK() {
 		return r
 	}
@@ -138,8 +144,10 @@ func (s *step) Release(user string, banned bool) {
 // CompleteEntry implements chat.Extension. It also stores the seats that have changed.
 func (s *step) CompleteEntry(changes []*wire.MemberChange) ([]*wire.MemberChange, *wire.Lobby) {
 	seats, room := s.seats(), &s.chat
-	for _, user := range seats.PromoteWaitlist() {
-		s.sendNotice(user, "", "seat", room.Now+seating.DefaultHoldMs)
+	if !s.room.Settings().GetClosed() {
+		for _, user := range seats.PromoteWaitlist() {
+			s.sendNotice(user, "", "seat", room.Now+seating.DefaultHoldMs)
+		}
 	}
 	for _, user := range seats.Changed() {
 		switch isMember := room.Member(user).IsMember(); {
@@ -201,5 +209,24 @@ func (s *step) CompleteState(state *wire.RoomState, seesSeats bool) {
 	}
 	if s.chat.In.Backend && s.caller() == "" { // a reply for a user may be passed on to them
 		state.Match = seats.MatchDetails()
+	}
+}
+
+// redactEntries prepares the step's entries for subscribers who are not members, if there can be any and the entries
+// have something to hide. When the setting `enter` changes, they are expelled only after the entries.
+func (s *step) redactEntries() {
+	e := &s.effects
+	hasSecrets := func(m *wire.RoomMessage) bool { return history.ForNonMembers(m) != m }
+	if s.room.Settings().Enter != "everyone" && !e.RevokedAll || !slices.ContainsFunc(e.Entries, hasSecrets) {
+		return
+	}
+	for _, m := range e.Entries {
+		e.Redacted = append(e.Redacted, history.ForNonMembers(m))
+	}
+	if seats := s.seats(); seats != nil {
+		if e.Insiders = seats.MemberIDs(); seats.UsesHook() {
+			e.Insiders = append(e.Insiders, wire.ServerUser(seats.Launch()))
+			slices.Sort(e.Insiders)
+		}
 	}
 }

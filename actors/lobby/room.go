@@ -10,6 +10,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
+	"muster/clients/wire"
 )
 
 // Rooms is the kind of the actor that holds a persistent room, whether or not it is a lobby. Its actor is a *Room, its
@@ -55,7 +56,10 @@ func (r *Room) loadSeats(rows core.Rows) *seating.Lobby {
 
 // Admits reports whether a user, or a game server, may enter the room and see its occupants.
 func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
-	return r.Room.Admits(now, user, rows) || r.isCurrentServer(user, rows)
+	if _, isServer := wire.LaunchOf(user); isServer { // edge nodes rely on this to find out whether a launch has ended
+		return r.isCurrentServer(user, rows)
+	}
+	return r.Room.Admits(now, user, rows)
 }
 
 // Expects reports whether a user has a seat, an invite or a place on the waitlist.

@@ -38,7 +38,7 @@ func (s *step) authorizeServer() bool {
 		if asBackend.Backend = true; in.Command.GetCast() == nil {
 			asBackend.User = ""
 		}
-		s.chat.In = &asBackend
+		s.chat.In, s.chat.GameServer = &asBackend, true
 	}
 	return s.chat.Out.Reply.OK()
 }

@@ -30,6 +30,7 @@ func checkGroup(change, current *wire.LobbySettings) kernel.Reply {
 }
 
 // SettingsChanged implements chat.Extension. It resets the ready flags, unless the change only affects who can join.
+// Closing the lobby resets them too, so that no game starts afterwards.
 func (s *step) SettingsChanged(m *wire.RoomSet) {
 	rules := &wire.LobbySettings{}
 	if change := m.Settings.GetLobby(); change != nil {
@@ -37,7 +38,7 @@ func (s *step) SettingsChanged(m *wire.RoomSet) {
 		proto.Merge(rules, change)
 	}
 	rules.Locked, rules.Listed, rules.Code, rules.Joinable = nil, nil, nil, nil
-	if proto.Size(rules) > 0 || m.Document.GetPublic() != "" {
+	if proto.Size(rules) > 0 || m.Document.GetPublic() != "" || m.Settings.GetClosed() {
 		s.seats().ResetReady()
 	}
 }

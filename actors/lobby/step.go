@@ -28,6 +28,10 @@ type Effects struct {
 	Launch     *wire.RoomState // to send to the launch webhook after the commit
 	Counters   []Counter       // to increment
 	FullForAll bool            // the same join gets the same FULL from any user whom the lobby does not expect
+
+	// If Redacted is set, only the subscribers in Insiders, which is sorted, receive Entries. The others receive it.
+	Redacted []*wire.RoomMessage
+	Insiders []string
 }
 
 // step is a Room while it handles one input. It implements chat.Extension.
@@ -73,6 +77,7 @@ func (r *Room) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Outp
 	s.sendHoldings()
 	s.publishProjection(before)
 	s.chat.Finish(s.updateTimers())
+	s.redactEntries()
 	if s.effects.Forgotten {
 		s.count(Forgotten)
 	}

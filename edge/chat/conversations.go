@@ -15,6 +15,9 @@ import (
 // followsConversations marks a socket that follows all conversations of its user.
 var followsConversations = conn.NewFlag()
 
+// NoTickets marks a socket whose token does not allow it to see its user's matchmaking tickets.
+var NoTickets = conn.NewFlag()
+
 // Conversations collects the state of a user's conversations for a reply. The user's list supplies the rooms and their
 // settings, and each room's shard adds the rest.
 type Conversations struct {
@@ -77,6 +80,22 @@ func (sv *Service) FollowConversations(g *hub.Gather) *Conversations {
 	return list
 }
 
+// UnfollowConversations makes g's socket stop following its user's conversations. g waits until that has taken effect.
+func (sv *Service) UnfollowConversations(g *hub.Gather) {
+	s := g.Socket
+	if !s.Is(followsConversations) {
+		return
+	}
+	s.Set(followsConversations, false)
+	for i, peer := range sv.peers {
+		g.Add()
+		sv.hub.Pass(uint32(i), func() {
+			peer.unfollowRooms(s)
+			g.Done(peer.hub)
+		})
+	}
+}
+
 // reloadConversations makes up for changes of a user's list that were lost with a link.
 func (sv *Service) reloadConversations(s *conn.Socket) {
 	if !s.Is(followsConversations) || s.Closing() {
@@ -86,7 +105,7 @@ func (sv *Service) reloadConversations(s *conn.Socket) {
 		if err != nil {
 			sv.hub.After(request.RetryDelay, func() { sv.reloadConversations(s) })
 		}
-		if len(all) > 0 {
+		if len(all) > 0 && s.Is(followsConversations) {
 			s.Push(&wire.Push{Conversations: all})
 		}
 		sv.followEverywhere(s, all, nil)
@@ -132,8 +151,10 @@ func (sv *Service) deliverListChange(m *link.RoomSaid) {
 	for _, s := range sv.socketsOf(m.App, m.User) {
 		switch allowed := sv.cfg.AllowedRooms(s); {
 		case s.Closing():
-		case m.Push.GetTicket() != nil && allowed == nil:
-			s.Push(m.Push)
+		case m.Push.GetTicket() != nil:
+			if !s.Is(NoTickets) {
+				s.Push(m.Push)
+			}
 		case !s.Is(followsConversations) || !allowed.Has(room):
 		case m.Joined != "":
 			shard, ids := rooms.KeyFor(s, room).Shard(), []string{room}

@@ -19,6 +19,8 @@ type batch struct {
 	bytes   int
 	large   bool // the room is large; see largerooms.go
 	traced  []*hub.Fanout
+
+	restricted *link.RoomSaid // if set, the batch has only these entries, and some subscribers get their redacted form
 }
 
 // deliver passes on a push that a persistent room or a conversation list has published.
@@ -75,15 +77,21 @@ func (sv *Service) deliverChunk(shard uint32, key rooms.Key, onlyFor string, chu
 }
 
 func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomSaid) {
+	if m.Redacted != nil {
+		sv.flushBatch(key)
+	}
 	if len(sv.batches) == 0 {
 		sv.scheduleFlush()
 	}
 	b, entries := sv.batches[key], m.Push.GetMessages()
+	if m.Redacted != nil {
+		b.restricted = m
+	}
 	b.entries, b.bytes, b.large = append(b.entries, entries...), b.bytes+proto.Size(m.Push), m.Large
 	if f := sv.hub.Out.Fanout(); f != nil {
 		b.traced = append(b.traced, f)
 	}
-	if sv.batches[key] = b; b.bytes > hub.FrameTarget {
+	if sv.batches[key] = b; b.bytes > hub.FrameTarget || b.restricted != nil {
 		sv.flushBatch(key)
 	}
 	if f := sv.followed[shard][key]; f != nil {
@@ -130,9 +138,18 @@ func (sv *Service) flushBatch(key rooms.Key) {
 		sv.flushAt = 0
 	}
 	push := &conn.Broadcast{Push: &wire.Push{Messages: b.entries}}
+	var redacted *conn.Broadcast
+	if b.restricted != nil {
+		redacted = &conn.Broadcast{Push: b.restricted.Redacted}
+	}
 	sv.broadcast(key, b.large, func(s *conn.Socket) []byte {
 		for _, f := range b.traced {
 			sv.hub.Out.TraceWrite(f, s)
+		}
+		if redacted != nil {
+			if _, inside := slices.BinarySearch(b.restricted.Insiders, s.User.Key.ID); !inside {
+				return sv.frameFor(key, s, redacted)
+			}
 		}
 		return sv.frameFor(key, s, push)
 	})

@@ -92,16 +92,24 @@ func (sv *Service) unfollow(f *followedRoom, s *conn.Socket) {
 
 // unfollowAll forgets a socket whose session has ended.
 func (sv *Service) unfollowAll(s *conn.Socket) {
+	sv.unfollowRooms(s)
+	delete(sv.missed, s)
+}
+
+// unfollowRooms removes a socket from all rooms that it follows in this hub.
+func (sv *Service) unfollowRooms(s *conn.Socket) {
 	for _, f := range sv.following[s] {
 		sv.removeFollower(f, s)
 	}
 	delete(sv.following, s)
-	delete(sv.missed, s)
 }
 
 // follow makes a socket follow rooms of this hub's shards, and asks for the state of those conversations. The answers
 // go into list or, if that is nil, to the socket as pushes. onlyNew skips the rooms that the socket already follows.
 func (sv *Service) follow(s *conn.Socket, ids []string, list *Conversations, onlyNew bool) {
+	if !s.Is(followsConversations) { // its token was replaced while the request was on its way
+		return
+	}
 	var byShard [link.Shards][]string
 	for _, id := range ids {
 		key := rooms.KeyFor(s, id)
@@ -127,6 +135,7 @@ func (sv *Service) requestFollow(shard uint32, s *conn.Socket, ids []string, lis
 		case list != nil:
 			list.merge(states)
 			list.gather.Done(sv.hub)
+		case !s.Is(followsConversations):
 		case states != nil:
 			s.Push(&wire.Push{Conversations: states})
 		default: // no answer

@@ -19,6 +19,9 @@ import (
 
 const pollInterval = time.Second
 
+// NoLists marks a socket whose token does not allow it to watch lobby lists.
+var NoLists = conn.NewFlag()
+
 // Lists holds the lobby lists that sessions on one edge node watch. It is safe for concurrent use.
 //
 // One goroutine polls the directory for each distinct query, and runs exactly while that query is a key of byQuery.
@@ -86,6 +89,9 @@ func (l *Lists) List(s *conn.Socket, c *wire.Command) *wire.Error {
 func (l *Lists) addWatch(w *listWatch, m *wire.LobbyList) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if w.socket.Is(NoLists) { // its token was replaced during the query
+		return
+	}
 	if l.bySocket[w.socket] == nil {
 		l.bySocket[w.socket] = map[string]*listWatch{}
 	}
@@ -110,6 +116,17 @@ func (l *Lists) removeWatch(s *conn.Socket, name string) (others int) {
 		delete(l.bySocket, s)
 	}
 	return others
+}
+
+// EndWatches ends all watches of a socket. Set NoLists first, so that a command in progress starts none.
+func (l *Lists) EndWatches(s *conn.Socket) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, w := range l.bySocket[s] {
+		delete(l.byQuery[w.list], w)
+		l.Watched.Add(-1)
+	}
+	delete(l.bySocket, s)
 }
 
 // watchesOf returns the watches of a list. If there are none it forgets the list, and the caller must stop polling.

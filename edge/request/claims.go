@@ -9,8 +9,8 @@ import (
 	"muster/clients/wire"
 )
 
-// manual is the id of the claim that status sets.
-const manual = "manual"
+// ManualClaim is the ID and the source of the claim that the command status sets.
+const ManualClaim = "manual"
 
 // durableTTL is how long a client's claim lasts at most that ends with its session, in ms. One of a longer life belongs
 // to the user.
@@ -149,7 +149,7 @@ func statusIn(from Caller, m *wire.Status) *link.Claim {
 		state = presence.Online
 	}
 	c := &link.Claim{
-		Id: manual, Source: manual, State: uint32(state), Priority: -1,
+		Id: ManualClaim, Source: ManualClaim, State: uint32(state), Priority: -1,
 		TtlMs: int64(m.TtlMs), Durable: from.Backend || m.TtlMs == 0 || m.TtlMs > durableTTL,
 	}
 	if state == presence.Online && saidIn(m) == (presence.Status{}) { // which ends the claim

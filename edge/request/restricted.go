@@ -42,6 +42,9 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 	if line.Spec.OwnUser {
 		return true
 	}
+	if bringsInOthers(from, c) {
+		return false
+	}
 	switch m := c.Method.(type) {
 	case *wire.Command_Connect:
 		return len(m.Connect.Watch) == 0 && !m.Connect.Contacts // its rooms are checked one by one
@@ -64,11 +67,14 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 	case *wire.Command_Histories:
 		return !slices.ContainsFunc(m.Histories.Rooms, func(at *wire.RoomOffset) bool { return !o.Has(at.Room) })
 	}
-	bringsIn := c.GetRoomAdd() != nil || len(c.GetRoomCreate().GetMembers()) > 0 || c.GetSend().GetUser() != ""
-	bringsIn = bringsIn || c.GetLobbyReserve() != nil || c.GetLobbyInvite() != nil || partyOf(c) != ""
-	if _, server := wire.LaunchOf(from.User); server && c.GetLobbyReserve() != nil {
-		bringsIn = false // for backfill
-	}
 	room, _ := line.address(from, c)
-	return !bringsIn && line.Spec.Owner == wire.CommandSpec_ROOM && o.Has(room)
+	return line.Spec.Owner == wire.CommandSpec_ROOM && o.Has(room)
+}
+
+// bringsInOthers reports whether a command gives another user a membership, a seat or an invite. A game server may
+// reserve seats, for backfill.
+func bringsInOthers(from Caller, c *wire.Command) bool {
+	_, server := wire.LaunchOf(from.User)
+	return c.GetRoomAdd() != nil || len(c.GetRoomCreate().GetMembers()) > 0 || c.GetSend().GetUser() != "" ||
+		c.GetLobbyReserve() != nil && !server || c.GetLobbyInvite() != nil || partyOf(c) != ""
 }

@@ -229,12 +229,18 @@ func checkRoomAdd(from Caller, m *wire.RoomAdd) *Fault {
 }
 
 func checkRoomMute(from Caller, m *wire.RoomMute) *Fault {
+	if m.Final && m.Until == 0 {
+		return Bad("room.mute.final: requires until")
+	}
 	return checkMemberList(from, "room.mute", m)
 }
 
 func checkRoomRemove(from Caller, m *wire.RoomRemove) *Fault {
 	if m.Until != 0 && !m.Ban {
 		return Bad("room.remove.until: requires ban")
+	}
+	if m.Final && !m.Ban {
+		return Bad("room.remove.final: requires ban")
 	}
 	return checkMemberList(from, "room.remove", m)
 }
@@ -268,6 +274,9 @@ func checkRoomSet(from Caller, m *wire.RoomSet) *Fault {
 	}
 	if m.Settings == nil && m.Document == nil {
 		return Bad("room.set: requires settings, document or both")
+	}
+	if m.Final && !m.Settings.GetClosed() {
+		return Bad("room.set.final: requires settings.closed to be true")
 	}
 	return cmp.Or(checkDocumentPatches(from, "room.set", m.Document),
 		Settings(m.Room, m.Settings).In("room.set.settings"))

@@ -36,6 +36,7 @@ func (sv *Service) EnterCommand(s *conn.Socket, c *wire.Command) *request.Fault 
 func (sv *Service) EnsureEntered(s *conn.Socket, room string, then func(*wire.Error)) {
 	switch v := visitsOf(s); {
 	case v.find(room) != nil:
+		v.find(room).joined = true
 		then(nil)
 	case len(v.list) >= wire.MaxRooms:
 		then(wire.CodeLimitExceeded.Error("a session can be in at most 100 rooms", 0))
@@ -43,6 +44,9 @@ func (sv *Service) EnsureEntered(s *conn.Socket, room string, then func(*wire.Er
 		sv.Enter(s, &wire.RoomEnter{Room: room}, func(h *hub.Hub, r *wire.RoomEnterReply) {
 			h.Pass(s.User.Shard, func() { then(r.Error) })
 		})
+		if entering := v.find(room); entering != nil { // unless it has failed at once
+			entering.joined = true
+		}
 	}
 }
 
@@ -217,6 +221,25 @@ func (sv *Service) LeaveCommand(s *conn.Socket, c *wire.Command) {
 	room, all := c.GetRoomLeave().Room, visitsOf(s)
 	all.list = slices.DeleteFunc(all.list, func(v visit) bool { return v.room == room })
 	sv.leave(s, room, link.Cause_BYE, nil, c)
+}
+
+// Expel takes g's socket out of its rooms, except for the lobbies that it has joined if keepJoined is set. g waits
+// until the client has been told.
+func (sv *Service) Expel(g *hub.Gather, keepJoined bool) {
+	s, all := g.Socket, visitsOf(g.Socket)
+	for _, v := range slices.Clone(all.list) {
+		if v.joined && keepJoined {
+			continue
+		}
+		all.list = slices.DeleteFunc(all.list, func(other visit) bool { return other.room == v.room })
+		sv.leave(s, v.room, link.Cause_BYE, nil, nil)
+		shard := KeyFor(s, v.room).Shard()
+		g.Add()
+		sv.hub.Pass(shard, func() {
+			s.Push(&wire.Push{Expelled: []string{v.room}})
+			g.Done(sv.peers.Of(shard).hub)
+		})
+	}
 }
 
 // LeaveAll takes a session that has lost its socket out of its rooms.

@@ -170,6 +170,7 @@ type Visits struct{ list []visit }
 type visit struct {
 	room    string
 	occupy  bool   // stays true after an enter that only listens, because that enter may fail
+	joined  bool   // a join or create has entered the room, which is a lobby
 	enterID uint64 // of the latest enter
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"muster/clients/wire"
-	"muster/edge/auth"
 	"muster/edge/conn"
 	"muster/edge/request"
 )
@@ -22,18 +21,15 @@ func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command) {
 		return
 	}
 	entry, from := request.Of(c), d.caller(s)
-	var claims auth.Claims
-	if caps := stateOf(s).caps; caps != nil {
-		claims.Caps = *caps
-	}
-	for _, name := range append([]string{entry.Name}, request.Implied(c)...) {
-		if !claims.Allows(name, d.cfg.ClientRooms) {
-			s.Reject(c.Id, wire.CodePermissionDenied.Error("the token does not allow "+name, 0))
-			return
-		}
+	if !d.checkCaps(s, entry, c) {
+		return
 	}
 	if bad := cmp.Or(entry.Check(from, c), AllowedRooms(s).Check(from, c)); bad != nil {
 		s.Reject(c.Id, bad.Wire())
+		return
+	}
+	if err := d.checkServerCommand(s, entry); err != nil {
+		s.Reject(c.Id, err)
 		return
 	}
 	if local := localCommands[entry.Name]; local != nil && !local(d, s, c) {
@@ -135,6 +131,13 @@ func (sv *Service) releaseHeld(s *conn.Socket, from int) {
 	held := x.held[from:]
 	x.held = nil
 	for _, c := range held {
+		sv.resumeCommand(s, c)
+	}
+}
+
+// resumeCommand runs a command that has waited, unless a refresh has taken away its permission in the meantime.
+func (sv *Service) resumeCommand(s *conn.Socket, c *wire.Command) {
+	if sv.all.checkCaps(s, request.Of(c), c) {
 		sv.runCommand(s, c)
 	}
 }

@@ -52,7 +52,8 @@ func (d *Dispatcher) Open(s *conn.Socket, c *wire.Command, bad *wire.FieldError)
 	case bad != nil || c.GetConnect() == nil:
 		s.Fail(wire.CloseBeforeConnect)
 	default:
-		if claims, ok := d.authenticateSocket(s, c.Id, c.GetConnect().Token); ok {
+		claims, ok := d.authenticateSocket(s, c.Id, c.GetConnect().Token)
+		if ok && d.admitServer(s, c.Id, &claims) {
 			d.Connect(s, c, &claims)
 		}
 	}
@@ -141,7 +142,7 @@ func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.C
 	if claims.Only != nil {
 		st.only = new(request.Only(claims.Only))
 	}
-	st.setCaps(claims)
+	d.setCaps(s, claims)
 	d.setToken(s, claims)
 	d.initIdle(s, m)
 	s.Set(conn.Inactive, m.Inactive)
@@ -260,8 +261,9 @@ func (sv *Service) finishConnect(o *opener) {
 	}
 	sv.all.Count.Opened.Add(1)
 	s.CheckTimers()
+	sv.enforceCaps(s, func() {}) // the session may be resumed with claims, or its token refreshed already
 	for _, c := range o.waiting {
-		sv.runCommand(s, c)
+		sv.resumeCommand(s, c)
 	}
 }
 

@@ -9,6 +9,8 @@
 //
 //	service.go, state.go      the two halves of the package; what it keeps for each socket and user
 //	token.go                  verifying and refreshing tokens
+//	caps.go                   applying a token's caps to commands, and to what the session already has
+//	server.go                 ending a game server's credential with its launch
 //	connect.go, queue.go      the command connect; pacing many connects at once
 //	commands.go               checking a command and finding its handler
 //	transport.go              commands that a core node owns, through package runner

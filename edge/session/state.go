@@ -23,10 +23,10 @@ type state struct {
 	chat.Typing
 
 	tokenID   string
-	issuedAt  int64         // of the token, in Unix seconds
-	caps      *[]string     // what the token allows, or nil for the default; owned by the reading goroutine
-	only      *request.Only // the rooms that the token is restricted to, or nil; never changes
-	lastInput atomic.Int64  // clock ms, which may be negative; see unknownInput
+	issuedAt  int64                    // of the token, in Unix seconds
+	caps      atomic.Pointer[[]string] // what the token allows, or nil for the default
+	only      *request.Only            // the rooms that the token is restricted to, or nil; never changes
+	lastInput atomic.Int64             // clock ms, which may be negative; see unknownInput
 	extra     *extra
 }
 

@@ -69,13 +69,6 @@ func (d *Dispatcher) authenticateSocket(s *conn.Socket, id uint64, token string)
 	return claims, false
 }
 
-// setCaps stores what a token allows, in the reading goroutine.
-func (st *state) setCaps(claims *auth.Claims) {
-	if st.caps = nil; claims.Caps != nil {
-		st.caps = &claims.Caps
-	}
-}
-
 // setToken stores the rest of a token, in the home hub unless that does not know the socket yet.
 func (d *Dispatcher) setToken(s *conn.Socket, claims *auth.Claims) {
 	st, expires := stateOf(s), int64(0)
@@ -117,30 +110,38 @@ func (d *Dispatcher) refreshCommand(s *conn.Socket, c *wire.Command) (toHub bool
 	case claims.Guest != 0 && !d.cfg.AnyUser():
 		s.Reject(c.Id, request.NotUpgraded("token: guest_ms").Wire())
 	default:
-		stateOf(s).setCaps(&claims)
+		d.setCaps(s, &claims)
 		sv := d.home(s)
 		sv.hub.Send(func() { sv.reattach(s, c.Id, &claims) })
 	}
 	return false
 }
 
-// reattach tells the user's shard about a refreshed token, so that it can revoke it.
+// reattach tells the user's shard about a refreshed token, so that it can revoke it. The token is in force whatever the
+// shard answers, so the session loses what the token does not allow in any case.
 func (sv *Service) reattach(s *conn.Socket, id uint64, claims *auth.Claims) {
 	sv.all.setToken(s, claims)
 	s.CheckTimers()
 	up := &link.Up{Body: &link.Up_Attach{Attach: sv.attachMessage(s, true)}}
 	sv.hub.Call(s.User.Shard, up, nil, func(d *link.Down) {
-		switch a := d.GetAttached(); {
-		case d == nil:
-			s.Reject(id, wire.CodeMoving.Error("", request.RetryDelay))
-		case a.Code == link.Code_REVOKED:
-			s.Reject(id, publish.Refusal(a.Code).Error(a.Message, 0))
-			s.Close(conn.CloseReason{Code: wire.CloseRevoked, Cause: link.Cause_REVOKED_TOKEN})
-		case a.Code != link.Code_OK:
-			s.Reject(id, publish.Refusal(a.Code).Error(a.Message, request.RetryDelay))
-		default:
-			s.Send(&wire.Reply{Id: id, Body: &wire.Reply_Refresh{Refresh: &wire.RefreshReply{ExpAt: expiryOf(claims)}}})
+		sv.enforceCaps(s, func() { replyToRefresh(s, id, claims, d.GetAttached()) })
+		if a := d.GetAttached(); a != nil && a.Code == link.Code_OK {
 			sv.postOutbox(s, a.Outbox)
 		}
 	})
+}
+
+// replyToRefresh passes on the shard's answer, which is nil if there was none.
+func replyToRefresh(s *conn.Socket, id uint64, claims *auth.Claims, a *link.Attached) {
+	switch {
+	case a == nil:
+		s.Reject(id, wire.CodeMoving.Error("", request.RetryDelay))
+	case a.Code == link.Code_REVOKED:
+		s.Reject(id, publish.Refusal(a.Code).Error(a.Message, 0))
+		s.Close(conn.CloseReason{Code: wire.CloseRevoked, Cause: link.Cause_REVOKED_TOKEN})
+	case a.Code != link.Code_OK:
+		s.Reject(id, publish.Refusal(a.Code).Error(a.Message, request.RetryDelay))
+	default:
+		s.Send(&wire.Reply{Id: id, Body: &wire.Reply_Refresh{Refresh: &wire.RefreshReply{ExpAt: expiryOf(claims)}}})
+	}
 }

@@ -191,7 +191,9 @@ func (x *socketCommand) Enter(room string, then func(*wire.Error)) {
 		if x.at = x.home; x.Ended() {
 			x.span.End(hub.SocketEnded)
 		} else {
-			x.home.rooms.EnsureEntered(x.s, room, then)
+			x.home.rooms.EnsureEntered(x.s, room, func(err *wire.Error) {
+				x.home.enforceCaps(x.s, func() { then(err) }) // a refresh may have overtaken the join
+			})
 		}
 	})
 }

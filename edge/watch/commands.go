@@ -6,6 +6,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/conn"
+	"muster/edge/hub"
 	"muster/edge/request"
 )
 
@@ -71,6 +72,25 @@ func (sv *Service) Query(s *conn.Socket, c *wire.Command) *request.Fault {
 
 // WatchUsers makes the snapshot's socket watch users, and adds their presence to the snapshot.
 func (sv *Service) WatchUsers(snap *Snapshot, users []string) { sv.distribute(snap, edit{add: users}) }
+
+// EndWatches ends all watches of g's socket, and pushes their users once with the state unknown. g waits for that.
+func (sv *Service) EndWatches(g *hub.Gather) {
+	s := g.Socket
+	if countNamed(s) == 0 && !sv.Changing(s) && !s.Is(watchesContacts) {
+		return
+	}
+	g.Add()
+	snap := newPushSnapshot(s)
+	push := snap.Then
+	snap.revoked, snap.Then = true, func() {
+		push()
+		g.Done(sv.hub)
+	}
+	snap.Add()
+	sv.WatchContacts(snap, false)
+	sv.distribute(snap, edit{replace: true})
+	snap.Done(sv.hub)
+}
 
 // edit is a change of a socket's watch list.
 type edit struct {
@@ -160,7 +180,7 @@ func (sv *Service) editShard(snap *Snapshot, shard uint32, add, remove []string,
 			if last {
 				in.Remove = append(in.Remove, id)
 			}
-			if ended && (contacts || s.Is(watchesContacts)) {
+			if ended && (contacts || snap.revoked || s.Is(watchesContacts)) {
 				snap.addUnwatched(id)
 			}
 		}

@@ -12,6 +12,9 @@ import (
 // watchesContacts marks a socket that watches whoever is a contact of its user.
 var watchesContacts = conn.NewFlag()
 
+// NoContacts marks a socket whose token does not allow it to see its user's relationships.
+var NoContacts = conn.NewFlag()
+
 // contactRefs records why a session watches each user: as a contact, by name, or both. A watch that is not listed in
 // contacts is by name only. The methods accept a nil receiver.
 type contactRefs struct {
@@ -168,7 +171,7 @@ func (sv *Service) applyContacts(m *link.ContactsChanged) {
 		push := conn.Broadcast{Push: &wire.Push{Contact: rows[:n]}}
 		rows = rows[n:]
 		for _, s := range u.Sockets() {
-			if s.Is(conn.Attached) {
+			if s.Is(conn.Attached) && !s.Is(NoContacts) {
 				sv.hub.Out.Post(s, push.Frame())
 			}
 		}

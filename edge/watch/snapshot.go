@@ -16,12 +16,13 @@ type Snapshot struct {
 	hub.Gather
 	query   bool            // the socket does not start to watch the users
 	onlyNew bool            // users whom the socket already watches are left out
+	revoked bool            // the session has not asked to end the watches, so it is told of each
 	visible map[string]bool // if not nil, the users on the client's screen
 
 	mu        sync.Mutex
 	rows      []snapshotRow
 	pending   []string // users whose presence is not known yet
-	unwatched []string // reported only to a session that watches contacts
+	unwatched []string // reported only to a session that watches contacts, or if revoked is set
 }
 
 type snapshotRow struct {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/chat/document"
 	"muster/actors/chat/schema"
 	"muster/actors/core"
@@ -65,6 +67,9 @@ func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 	case m.Open && e.PrivateContent(r.Number) == nil:
 		m.Text += schema.ReadTail(r.Rows, m.Offset).Text
 	}
+	if r.Role == schema.NoRole {
+		m = ForNonMembers(m)
+	}
 	if len(m.Reactions) > 0 {
 		m.Reactions = MarkOwn(r.Reactions(e))
 	}
@@ -72,6 +77,18 @@ func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 	for _, to := range m.Reacted {
 		to.Reactions = MarkOwn(r.Reactions(schema.ReadEntry(r.Rows, to.Offset)))
 	}
+	return m
+}
+
+// ForNonMembers returns an entry without the parts of a lobby's state that lead into the lobby, its game or its party's
+// game. It returns m itself if there are none, and otherwise a copy.
+func ForNonMembers(m *wire.RoomMessage) *wire.RoomMessage {
+	if l := m.Lobby; l == nil || cmp.Or(l.Code, l.Launch, l.Address, l.Data, l.Went) == "" {
+		return m
+	}
+	m = proto.CloneOf(m)
+	l := m.Lobby
+	l.Code, l.Launch, l.Address, l.Data, l.Went = "", "", "", "", ""
 	return m
 }
 

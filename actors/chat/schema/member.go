@@ -41,3 +41,9 @@ func (m *Member) InAudience(audience string, now int64) bool {
 	}
 	return m.IsMember()
 }
+
+// HasFinalBan reports whether the user has a ban that only the backend can change.
+func (m *Member) HasFinalBan(now int64) bool { return m.BanFinal && m.BannedUntil > now }
+
+// HasFinalMute reports whether the user has a mute that only the backend can change.
+func (m *Member) HasFinalMute(now int64) bool { return m.MuteFinal && m.MutedUntil > now }

@@ -24,6 +24,7 @@ type Config struct {
 // Room is what the host needs from a room's state machine.
 type Room interface {
 	Admits(now time.Time, user string, rows core.Rows) bool
+	ShowsTyping(now time.Time, user string, rows core.Rows) bool
 	Conversation(user string, rows core.Rows) *wire.Conversation
 	Large() bool
 }
@@ -51,6 +52,9 @@ func New(s *shard.Shard, cfg *Config, occupancy *occupancyhost.Host) *Host {
 	s.On.Edge.Add(h.applyEdgeChange)
 	occupancy.On.Admits = func(k core.Key, user string, now time.Time) bool {
 		return h.Peek(k).(Room).Admits(now, user, h.rooms.Rows(k))
+	}
+	occupancy.On.ShowsTyping = func(k core.Key, user string, now time.Time) bool {
+		return h.Peek(k).(Room).ShowsTyping(now, user, h.rooms.Rows(k))
 	}
 	return h
 }

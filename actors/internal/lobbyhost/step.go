@@ -122,6 +122,11 @@ func (h *host) propose(step *shard.DurableStep, p *shard.Proposal, now time.Time
 
 func (h *host) finish(step *shard.DurableStep, reply *link.Acted) func() {
 	e, k, pushes := effectsOf(step), step.Key, chathost.Pushes(step)
+	for _, m := range pushes {
+		if e.Redacted != nil && m.User == "" && len(m.Push.GetMessages()) > 0 {
+			m.Redacted, m.Insiders = &wire.Push{Messages: e.Redacted}, e.Insiders
+		}
+	}
 	for _, c := range e.Counters {
 		h.cfg.Stats.Lobbies[c].Add(1)
 	}

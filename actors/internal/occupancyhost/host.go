@@ -31,6 +31,8 @@ type Config struct {
 type Hooks struct {
 	// Admits reports whether a user may enter a persistent room or list its occupants.
 	Admits func(room core.Key, user string, now time.Time) bool
+	// ShowsTyping reports whether a persistent room shows the typing indicator of an occupant.
+	ShowsTyping func(room core.Key, user string, now time.Time) bool
 	// TracksConnected reports whether a persistent room needs to know who is connected.
 	TracksConnected func(room core.Key) bool
 	// ConnectedChanged is called for such a room when somebody has connected or disconnected.

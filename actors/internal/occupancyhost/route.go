@@ -25,7 +25,8 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 		}
 	case *link.Up_Typing:
 		t := b.Typing
-		if r := h.rooms.Get(core.Key{App: t.GetApp(), User: t.GetRoom()}); r != nil {
+		k := core.Key{App: t.GetApp(), User: t.GetRoom()}
+		if r := h.rooms.Get(k); r != nil && (!wire.ValidRoom(k.User) || h.On.ShowsTyping(k, t.User, now)) {
 			r.send(occupancy.Typing{User: t.User, Conn: shard.Sender(m).Conn(t.Conn), Kind: t.Kind, Stop: t.Stop}, nil)
 		}
 	default:

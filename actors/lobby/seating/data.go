@@ -16,6 +16,9 @@ const maxData = 128 << 10
 // PrivateData returns the seat data that only the user sees.
 func (l *Lobby) PrivateData(user string) string { return l.seats[user].GetSelf() }
 
+// PublicData returns the seat data that all members see.
+func (l *Lobby) PublicData(user string) string { return l.seats[user].GetShown().GetPublic() }
+
 // PatchData returns a user's seat data with patches applied, without storing it. It returns nil if there are no
 // patches.
 func (s *Step) PatchData(user string, by *wire.MemberData) (*wire.MemberData, kernel.Reply) {

@@ -42,6 +42,16 @@ type GroupChanges struct {
 // IsPending reports whether a user's seat waits for their seats actor.
 func (l *Lobby) IsPending(user string) bool { return l.seats[user].GetShown().GetState() == Pending }
 
+// CountPending returns the number of pending seats.
+func (l *Lobby) CountPending() (n int) {
+	for user := range l.seats {
+		if l.IsPending(user) {
+			n++
+		}
+	}
+	return n
+}
+
 // RequestSeats is GiveSeats for an exclusive group. The seats stay pending until all are granted or one is rejected. It
 // returns the users whose seats are now pending.
 func (s *Step) RequestSeats(
