@@ -66,13 +66,13 @@ func TestBlockedUsersOtherDeviceFollowsTheirStream(t *testing.T) {
 
 func TestBlockSetWhileTheDirectRoomIsClosed(t *testing.T) {
 	talking(t, func(t *testing.T, w *world) {
-		ann, bob, room := user(w, "ann"), user(w, "bob"), wire.DirectRoom("ann", "bob")
+		ann, bob, room := user(w, "ann"), user(w, "bob|caps=*,send,unpin"), wire.DirectRoom("ann", "bob")
 		at := bob.asks(`"send":{"user":"ann",$id,"body":1}`).GetSend().GetOffset()
+		w.backend(`"pin":{"room":%q,"offset":%d}`, room, at)
 		w.backend(`"room.set":{"room":%q,"settings":{"closed":true}}`, room)
 		ann.asks(`"block":{"add":["bob"]}`)
-		ann.asks(fmt.Sprintf(`"read":{"user":"bob","offset":%d}`, at))
-		bob.heard(2 * time.Second)
-		bob.asks(`"history":{"user":"ann"}`, `"ticks":{}`)
+		bob.asks(fmt.Sprintf(`"unpin":{"room":%q,"offset":%d}`, room, at))
+		ann.asks(fmt.Sprintf(`"pins":{"room":%q}`, room), `"body":1`)
 	})
 }
 
