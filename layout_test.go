@@ -24,7 +24,7 @@ type rule struct {
 
 var rules = map[string]rule{
 	"actors/match": {
-		module:     []string{"actors/core", "actors/kernel", "actors/lobby/seating", "clients/wire"},
+		module:     []string{"actors/core", "actors/kernel", "actors/lobby/seating", "actors/match", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/directory": {

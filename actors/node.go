@@ -2,6 +2,8 @@ package actors
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -90,6 +92,7 @@ func New(cfg Config) (_ *Node, err error) {
 	cfg.ExpandEvent = chathost.ExpandEvent
 
 	stats := &n.stats
+	stats.Pools = slices.Sorted(maps.Keys(cfg.Pools))
 	userConfig := &presencehost.Config{Presence: rules, Names: presence.NewNames(&sync.Mutex{}),
 		Stats:  &stats.UserStats,
 		Linger: cmp.Or(cfg.Linger, 10*time.Second), Graph: cfg.Graph, Audit: cfg.Audit}

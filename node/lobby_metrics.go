@@ -5,6 +5,7 @@ import (
 
 	"muster/actors"
 	"muster/actors/lobby"
+	"muster/clients/wire"
 )
 
 // registerLobbies shows what happens in the lobbies of a core.
@@ -35,5 +36,26 @@ func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
 	} {
 		counter(c, "lobby_broken", "Changes that left a lobby in an invalid state. Should always be 0.",
 			prometheus.Labels{"invariant": invariant})
+	}
+}
+
+// registerPools exports the status of the matchmaking queues that a core node leads.
+func registerPools(r prometheus.Registerer, stats *actors.Stats) {
+	for _, pool := range stats.Pools {
+		gauge := func(name, help string, value func(*wire.PoolStatus) float64) {
+			r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+				Name: "muster_pool_" + name, Help: help, ConstLabels: prometheus.Labels{"pool": pool},
+			}, func() float64 { return value(stats.PoolStatus(pool)) }))
+		}
+		gauge("tickets", "Tickets that are waiting for a match.",
+			func(s *wire.PoolStatus) float64 { return float64(s.Tickets) })
+		gauge("players", "Players on the waiting tickets.",
+			func(s *wire.PoolStatus) float64 { return float64(s.Players) })
+		gauge("vacancies", "Lobbies that are waiting for backfill.",
+			func(s *wire.PoolStatus) float64 { return float64(s.Vacancies) })
+		gauge("expected_wait_seconds", "Expected wait of a new ticket, or 0 if it is unknown or the pool is idle.",
+			func(s *wire.PoolStatus) float64 { return float64(s.GetWaitMs()) / 1000 })
+		gauge("oldest_wait_seconds", "How long the oldest waiting ticket has waited.",
+			func(s *wire.PoolStatus) float64 { return float64(s.OldestMs) / 1000 })
 	}
 }

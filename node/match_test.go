@@ -256,3 +256,47 @@ func TestSeatsAndTicketsOutliveANode(t *testing.T) {
 		untilAnswered(ctx, t, nodes[2], "GET", fmt.Sprint("/v1/rooms/game:", i), fmt.Sprintf(`"members":%d,`, n))
 	}
 }
+
+// A block that is set while both players wait keeps them apart, and the pool's status is visible everywhere.
+func TestBlocksAndPoolStatus(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	n := start(t, node.Config{
+		JWTKey: gamersKey, APIKey: []string{backendKey}, RoomDefaults: []string{"trio:lobby.group=game"},
+		Pools: []string{"trio:max=3", "trio:backfill=on"},
+	})
+	players := map[string]*gamer{}
+	for user := range strings.FieldsSeq("ann bob cid dan eve") {
+		players[user] = newGamer(ctx, t, n, user, "{}")
+	}
+	queue := func(users ...string) {
+		for _, user := range users {
+			players[user].want(`"state":`, `"queue.join":{"pool":"trio"}`)
+		}
+	}
+	block := func(user, other string) {
+		players[user].want(`"block":{`, `"block":{"add":[%q]}`, other)
+		for _, either := range []string{user, other} { // wait for their seats actors, which tell the queue
+			players[either].want(`"lobby.mine":{`, `"lobby.mine":{}`)
+		}
+	}
+	block("eve", "dan")
+	queue("ann", "bob")
+	players["cid"].want(`"tickets":2,"players":2`, `"queue.status":{"pool":"trio"}`)
+	untilAnswered(ctx, t, n, "GET", "/v1/pools", `^{"pools":\["trio"\]}$`)
+	untilAnswered(ctx, t, n, "GET", "/metrics", `muster_pool_players{pool="trio"} 2\n`)
+	block("ann", "bob")
+	queue("cid", "dan")
+	room := players["ann"].ticket("matched").Room
+	for _, user := range []string{"ann", "cid", "dan"} {
+		players[user].want(`"match":`, `"room.join":{"room":%q}`, room)
+	}
+	players["cid"].want(`"room.quit":{`, `"room.quit":{"room":%q}`, room)
+	queue("eve")
+	untilAnswered(ctx, t, n, "GET", "/v1/pools/trio", `"tickets":2,"players":2,"wait_ms":\d+.*"vacancies":1`)
+	players["eve"].want(`"block":{`, `"block":{"remove":["dan"]}`)
+	if got := players["eve"].ticket("matched").Room; got != room {
+		t.Errorf("Eve was sent to %s, want %s", got, room)
+	}
+}

@@ -136,6 +136,9 @@ var Kinds = []*Kind{
 	{Name: "lobby listing", Place: durable("listed", 'l'), Value: &wire.ListedLobby{}, Erasure: Anonymous},
 	{Name: "quick-join", Place: durable("quick", 'q'), Value: &directory.Pin{}, Erasure: Anonymous},
 	{Name: "queue", Place: durable(seating.QueueKind, kernel.OfHead), Value: &match.Head{}, Erasure: Anonymous},
+	{Name: "vacancy", Place: durable(seating.QueueKind, 'v'), Value: &seating.Vacancy{}, Erasure: ByActor,
+		Names: "user"},
+	{Name: "ticket blocks", Place: durable(seating.QueueKind, 'B'), Value: &seating.Blocks{}, Erasure: Anonymous},
 	{Name: "ticket", Place: durable(seating.QueueKind, 'Q'), Value: &match.Entry{}, Erasure: ByActor,
 		Names: "users", Export: "users"},
 

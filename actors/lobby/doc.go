@@ -21,6 +21,7 @@
 //	group.go     seats in an exclusive group
 //	party.go     a lobby whose members join another one together
 //	match.go     a lobby that a matchmaking queue has created
+//	backfill.go  more players for such a lobby, from the same queue
 //	server.go    the game server
 //	explain.go   counters and explanations for operators
 package lobby

@@ -26,6 +26,9 @@ type projection struct {
 
 	subscriptions []*seating.Subscription
 	roster        *seating.Roster // in the queues of those subscriptions; nil if there are none
+
+	vacancy *seating.Vacancy // in the queue of the match's pool; nil if the lobby accepts nobody from it
+	pool    string
 }
 
 // Listing is a change of a lobby's row in the lobby list.
@@ -57,6 +60,9 @@ func (s *step) project() (p projection) {
 	settings := s.room.Settings()
 	if settings.Lobby.GetGroup() != "" && len(s.seats().Subscriptions()) > 0 {
 		p.subscriptions, p.roster = s.seats().Subscriptions(), s.roster()
+	}
+	if settings.Lobby != nil && s.room.Exists() && !settings.GetClosed() {
+		p.vacancy, p.pool = s.seats().Vacancy()
 	}
 	listed, joinable := settings.Lobby.GetListed(), settings.Lobby.GetJoinable()
 	if p.code = s.requestedCode(); !s.room.Exists() || !listed && !joinable {
@@ -102,6 +108,9 @@ func (s *step) publishProjection(before projection) {
 	}
 	s.sendJoinable(before.joinable, after.joinable, false)
 	s.sendJoinable(after.joinable, before.joinable, true)
+	if !proto.Equal(before.vacancy, after.vacancy) {
+		s.sendVacancy(cmp.Or(after.pool, before.pool), after.vacancy)
+	}
 	if ended := !s.room.Exists(); ended || after.roster != nil && !proto.Equal(before.roster, after.roster) {
 		for _, to := range before.subscriptions {
 			s.sendRoster(to.Pool, to.Ticket, cmp.Or(after.roster, &seating.Roster{}))

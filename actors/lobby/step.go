@@ -47,6 +47,7 @@ type step struct {
 
 	seatStep    *seating.Step // see seats
 	phaseChange bool          // a command may have changed the phase, which does not make seatStep dirty
+	fillNews    []fillNews    // see sendFillNews
 }
 
 func (r *Room) newStep(now time.Time, in *kernel.Input, rows core.Rows) *step {
@@ -70,12 +71,14 @@ func (r *Room) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Outp
 		s.chat.Run()
 	}
 	s.storeAttributes()
+	s.advanceFills()
 	s.advanceMatch()
 	s.releaseIncomplete()
 	s.ensureCode()
 	s.Flush()
 	s.sendHoldings()
 	s.publishProjection(before)
+	s.sendFillNews()
 	s.chat.Finish(s.updateTimers())
 	s.redactEntries()
 	if s.effects.Forgotten {
@@ -135,6 +138,10 @@ func (s *step) handleMessage(m *seating.Message) kernel.Reply {
 		s.openMatch(from, m.GetMatch())
 		return kernel.Reply{}
 	}
+	if m.GetFill() != nil {
+		s.fillSeats(from, m.GetFill())
+		return kernel.Reply{}
+	}
 	if m.GetSubscription() != nil {
 		s.subscribeQueue(from, m.GetSubscription())
 		return kernel.Reply{}
@@ -176,6 +183,7 @@ func (s *step) End() {
 	seats := s.seats()
 	s.count(Ended)
 	s.breakMatch()
+	s.breakFills()
 	s.chat.Out.Writes = append(s.chat.Out.Writes, seats.End()...)
 	s.room.state, s.effects.Awake = state{}, new(false)
 }

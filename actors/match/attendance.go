@@ -25,6 +25,7 @@ const (
 // Connection changes.
 type SeatsEnv struct {
 	Connection Connection
+	Blocks     func() (blocked, blockedBy []string) // may be nil
 }
 
 // The causes of a pause.

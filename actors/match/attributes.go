@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 
 	"muster/actors/lobby/seating"
@@ -28,10 +27,16 @@ func (a attributes) String() string {
 	return string(text)
 }
 
+// only deletes all attributes except the named ones.
+func (a attributes) only(names []string) attributes {
+	maps.DeleteFunc(a, func(name string, _ any) bool { return !slices.Contains(names, name) })
+	return a
+}
+
 // attributesOf returns the attributes of a new ticket. The backend's values override those in tokens, which override
 // the client's. A client can set only the attributes that the pool allows.
 func (p *Pool) attributesOf(users []seating.Companion, given string, backend bool) (attributes, error) {
-	all, requested := combineAttributes(users), parseAttributes(given)
+	all, requested := combineAttributes(users, p.Equal), parseAttributes(given)
 	for _, name := range slices.Sorted(maps.Keys(requested)) {
 		switch {
 		case !backend && !slices.Contains(p.Client, name):
@@ -45,9 +50,9 @@ func (p *Pool) attributesOf(users []seating.Companion, given string, backend boo
 			return nil, explainMissing(users, name)
 		}
 	}
-	for _, n := range p.Near {
-		if _, number := all[n.Name].(float64); !number {
-			return nil, fmt.Errorf("attributes: %s: must be a number", n.Name)
+	for _, name := range p.numbers() {
+		if _, number := all[name].(float64); !number {
+			return nil, fmt.Errorf("attributes: %s: must be a number", name)
 		}
 	}
 	return all, nil
@@ -76,14 +81,14 @@ func membersOf(users []seating.Companion) (members []*wire.TicketMember) {
 }
 
 // combineAttributes merges the attributes in the users' tokens: the mean of each number, and each string on which all
-// agree.
-func combineAttributes(users []seating.Companion) attributes {
+// agree. A number that must be equal, such as a mode, counts as a string.
+func combineAttributes(users []seating.Companion, equal []string) attributes {
 	all := parseAttributes(users[0].Attributes)
 	for i, u := range users[1:] {
 		own := parseAttributes(u.Attributes)
 		for name, value := range all {
 			mean, numbers := value.(float64)
-			if n, number := own[name].(float64); numbers && number {
+			if n, number := own[name].(float64); numbers && number && !slices.Contains(equal, name) {
 				all[name] = mean + (n-mean)/float64(i+2)
 			} else if own[name] != value {
 				delete(all, name)
@@ -95,37 +100,9 @@ func combineAttributes(users []seating.Companion) attributes {
 
 // regionsOf returns a new ticket's pings to the pool's regions.
 func (p *Pool) regionsOf(given string) (attributes, error) {
-	pings := parseAttributes(given)
-	maps.DeleteFunc(pings, func(name string, _ any) bool { return !slices.Contains(p.Regions, name) })
+	pings := parseAttributes(given).only(p.Regions)
 	if len(pings) == 0 && len(p.Regions) > 0 {
 		return nil, fmt.Errorf("regions: must include the ping to at least one of %v", p.Regions)
 	}
 	return pings, nil
-}
-
-// traits are the values by which the search compares a ticket.
-type traits struct {
-	equal  string    // all values that must be equal, concatenated
-	values []float64 // in the order of Pool.Near; at least one
-	pings  []float64 // in the order of Pool.Regions; at least one
-}
-
-// traitsOf also accepts a ticket from before a change of the rules. A missing attribute counts as 0, and a missing ping
-// as too high.
-func (p *Pool) traitsOf(t *wire.Ticket) traits {
-	all, pings := parseAttributes(t.Attributes), parseAttributes(t.Regions)
-	r := traits{values: make([]float64, max(1, len(p.Near))), pings: make([]float64, max(1, len(p.Regions)))}
-	for _, name := range p.Equal {
-		r.equal += fmt.Sprintf("%#v,", all[name])
-	}
-	for i, n := range p.Near {
-		r.values[i], _ = all[n.Name].(float64)
-	}
-	for i, name := range p.Regions {
-		ms, known := pings[name].(float64)
-		if r.pings[i] = ms; !known {
-			r.pings[i] = math.Inf(1)
-		}
-	}
-	return r
 }

@@ -27,10 +27,13 @@ func (s *step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
 		}
 		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown}}}
 	case c.GetQueueClaim() != nil && first.Offset != 0:
-		lease := &wire.QueueClaimReply{Claim: first.Offset, Until: uint64(first.At + leaseMs)}
+		lease := &wire.QueueClaimReply{
+			Claim: first.Offset, Until: uint64(first.At + leaseMs), Vacancies: s.listVacancies(),
+		}
+		show := s.leaseView()
 		for t := range s.tickets.all() {
 			if t.Lease == lease.Claim && t.LeasedUntil > s.now && t.Ticket.Room == "" {
-				lease.Tickets = append(lease.Tickets, leasedTicket(t))
+				lease.Tickets = append(lease.Tickets, show(t))
 			}
 		}
 		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueClaim{QueueClaim: lease}}}

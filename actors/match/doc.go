@@ -27,5 +27,7 @@
 //	leases.go               the commands of an external matcher
 //	dedupe.go               the reply to a retried command
 //	pool.go, attributes.go  a pool's rules; the attributes of a ticket
-//	search.go               finding tickets that fit each other
+//	search.go               calling package search, which finds the tickets that fit each other
+//	blocks.go               keeping apart users who have blocked each other
+//	backfill.go             giving tickets to lobbies that have free seats
 package match

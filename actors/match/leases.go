@@ -20,9 +20,9 @@ const (
 )
 
 func (s *step) handleClaim(m *wire.QueueClaim) kernel.Reply {
-	r, bytes := &wire.QueueClaimReply{}, 0
+	r, bytes, show := &wire.QueueClaimReply{Vacancies: s.listVacancies()}, 0, s.leaseView()
 	for t := range s.tickets.all() {
-		if len(r.Tickets) == int(cmp.Or(m.Limit, defaultLeaseSize)) || bytes > maxLeaseBytes {
+		if len(r.Tickets) == int(cmp.Or(m.Limit, defaultLeaseSize)) || max(bytes, s.bytes) > maxLeaseBytes {
 			break
 		}
 		if !t.matchable(s.now) || s.now >= int64(t.Ticket.Until) {
@@ -33,21 +33,24 @@ func (s *step) handleClaim(m *wire.QueueClaim) kernel.Reply {
 		}
 		t.Lease, t.LeasedUntil = r.Claim, int64(r.Until)
 		s.storeTicket(t)
-		leased := leasedTicket(t)
+		leased := show(t)
 		r.Tickets, bytes = append(r.Tickets, leased), bytes+proto.Size(leased)
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueClaim{QueueClaim: r}}}
 }
 
-// leasedTicket returns a ticket as an external matcher sees it.
-func leasedTicket(t *ticket) *wire.Ticket {
-	m := proto.CloneOf(t.Ticket)
-	if len(m.Members) == 0 { // a single user, or a ticket from an earlier release
-		for _, user := range m.Users {
-			m.Members = append(m.Members, &wire.TicketMember{User: user, Attributes: m.Attributes})
+// leaseView returns a function that shows tickets as an external matcher sees them.
+func (s *step) leaseView() func(*ticket) *wire.Ticket {
+	avoided := s.avoidedTickets()
+	return func(t *ticket) *wire.Ticket {
+		m := proto.CloneOf(t.Ticket)
+		if m.Avoid = avoided(t); len(m.Members) == 0 { // a single user, or a ticket from an earlier release
+			for _, user := range m.Users {
+				m.Members = append(m.Members, &wire.TicketMember{User: user, Attributes: m.Attributes})
+			}
 		}
+		return m
 	}
-	return m
 }
 
 // handleCommit creates a match from the tickets of one or more leases. While the match lasts, a retry returns the same
@@ -63,17 +66,23 @@ func (s *step) handleCommit(m *wire.QueueCommit) kernel.Reply {
 	}
 	room := match.tickets[0].Ticket.Room
 	switch other := func(t *ticket) bool { return t.Ticket.Room != room }; {
-	case slices.ContainsFunc(match.tickets, other), room != "" && len(s.byRoom[room]) != len(match.tickets):
+	case slices.ContainsFunc(match.tickets, other), room != "" && m.Room != "" && room != m.Room,
+		room != "" && m.Room == "" && len(s.byRoom[room]) != len(match.tickets):
 		return kernel.Reject(core.Conflict, "some of the tickets are in another match")
 	case room != "":
 	case slices.ContainsFunc(match.tickets, func(t *ticket) bool { return t.LeasedUntil <= s.now }):
 		return kernel.Reject(core.Conflict, "the claim has expired")
+	case m.Room != "":
+		if r := s.commitFill(match, m.Room); !r.OK() {
+			return r
+		}
+		room = m.Room
 	case players(match.tickets) > s.pool.Max:
 		return kernel.Reject(core.Full, "a match in this pool can have at most %d players", s.pool.Max)
 	case m.Region != "" && !slices.Contains(s.pool.Regions, m.Region):
 		return kernel.Reject(core.BadRequest, "queue.commit.region: must be one of %v", s.pool.Regions)
 	default:
-		if r := seating.CheckFit(s.pool.lobby, match.players()); !r.OK() {
+		if r := seating.CheckFit(s.pool.lobby, s.pool.playersOf(match)); !r.OK() {
 			return r
 		}
 		room = s.createMatch(match)

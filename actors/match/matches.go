@@ -13,23 +13,36 @@ import (
 // createMatch assigns a room to the tickets, asks for that lobby to be created, and returns its ID.
 func (s *step) createMatch(m candidate) string {
 	room := s.pool.Kind + ":" + s.name + "." + strconv.FormatUint(s.nextNumber(), 36)
-	s.byRoom[room] = m.tickets
-	for i, t := range m.tickets {
-		t.Ticket.Room, t.Ticket.Region, t.Ticket.Type = room, m.region, m.teams[i]
-		s.storeTicket(t)
-		s.recordWait(t)
-	}
+	s.assignRoom(m, room)
 	match := &seating.Match{
-		Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: m.players(), Rules: s.pool.rulesOf(m),
+		Shown: &wire.LobbyMatch{Pool: s.name, Region: m.region}, Players: s.pool.playersOf(m), Rules: s.pool.rulesOf(m),
+	}
+	if s.pool.Backfill {
+		match.Backfill = &seating.Backfill{Max: uint32(s.pool.Max), Attributes: match.Players[0].Attributes}
 	}
 	s.out.Send(seating.LobbyKind, room, &seating.Message{What: &seating.Message_Match{Match: match}})
 	return room
 }
 
-func (m candidate) players() (all []*seating.Player) {
+func (s *step) assignRoom(m candidate, room string) {
+	s.byRoom[room] = append(s.byRoom[room], m.tickets...)
 	for i, t := range m.tickets {
+		t.Ticket.Room, t.Ticket.Region, t.Ticket.Type, t.Fills = room, m.region, m.teams[i], m.vacancy != nil
+		s.storeTicket(t)
+		s.recordWait(t)
+	}
+}
+
+func (p *Pool) playersOf(m candidate) (all []*seating.Player) {
+	for i, t := range m.tickets {
+		compared := ""
+		if p.Backfill {
+			compared = parseAttributes(t.Ticket.Attributes).only(p.attributes()).String()
+		}
 		for _, user := range t.Ticket.Users {
-			all = append(all, &seating.Player{User: user, Type: m.teams[i], Details: t.detailsOf(user)})
+			all = append(all, &seating.Player{
+				User: user, Type: m.teams[i], Attributes: compared, Details: t.detailsOf(user),
+			})
 		}
 	}
 	return all
@@ -45,9 +58,7 @@ func (p *Pool) rulesOf(m candidate) *seating.MatchRules {
 	if !rules.FixedTeams {
 		rules.Size = min(rules.Size, uint32(math.Ceil(p.Min.Last)))
 	}
-	shared := parseAttributes(m.tickets[0].Ticket.Attributes)
-	maps.DeleteFunc(shared, func(name string, _ any) bool { return !slices.Contains(p.Equal, name) })
-	rules.Attributes = shared.String()
+	rules.Attributes = parseAttributes(m.tickets[0].Ticket.Attributes).only(p.Equal).String()
 	return rules
 }
 

@@ -11,23 +11,28 @@ import (
 	"strings"
 
 	"muster/actors/lobby/seating"
+	"muster/actors/match/search"
 	"muster/clients/wire"
 )
 
 // Pool holds the rules by which tickets are matched.
 type Pool struct {
-	Kind    string   // the room kind of the lobbies for its matches
-	Group   string   // the exclusive group in which a user can have one ticket: the kind's, or else the pool's own
-	Max     int      // players
-	Min     Span     // players; decreases while a ticket waits
-	Teams   []string // seat types, all of the same size
-	Equal   []string // attributes
+	Kind    string      // the room kind of the lobbies for its matches
+	Group   string      // the exclusive group in which a user can have one ticket: the kind's, or else the pool's own
+	Max     int         // players
+	Min     search.Span // players; decreases while a ticket waits
+	Teams   []string    // seat types, all of the same size
+	Equal   []string    // attributes
 	Near    []Near
 	Client  []string // the attributes that a client can set
 	Regions []string
-	Ping    Span  // ms
-	WidenMs int64 // the time in which each Span goes from its first value to its last
-	Outside bool  // only an external matcher creates matches
+	Ping    search.Span // ms
+	WidenMs int64       // the time in which each range goes from its first value to its last
+	Outside bool        // only an external matcher creates matches
+
+	Balance      string // the attribute by which teams are balanced; the first of Near by default
+	IgnoreBlocks bool   // users who have blocked each other can be matched
+	Backfill     bool   // the lobbies of its matches get more players from it
 
 	KeepOffline bool   // tickets do not depend on their users being connected
 	Owner       string // "player" if a player owns the lobby of a match, "none", or "" for the default
@@ -39,14 +44,8 @@ type Pool struct {
 // Near is an attribute whose values in a match must be within a distance of each other.
 type Near struct {
 	Name   string
-	Within Span
+	Within search.Span
 }
-
-// Span is a limit that changes while a ticket waits.
-type Span struct{ First, Last float64 }
-
-// at returns the limit after a fraction of the widening time, from 0 to 1.
-func (s Span) at(part float64) float64 { return s.First + (s.Last-s.First)*part }
 
 // Bounds of a pool.
 const (
@@ -65,7 +64,7 @@ func Pools(list []string, kinds map[string]*wire.RoomSettings) (map[string]*Pool
 			return nil, fmt.Errorf("pools: %q must be pool:rule=value, such as duel:max=2", line)
 		}
 		if pools[name] == nil {
-			pools[name] = &Pool{Kind: name, Max: 2, Ping: Span{50, 150}, WidenMs: 30_000}
+			pools[name] = &Pool{Kind: name, Max: 2, Ping: search.Span{First: 50, Last: 150}, WidenMs: 30_000}
 		}
 		if err := pools[name].setRule(rule, value); err != nil {
 			return nil, fmt.Errorf("pools: %q: %w", line, err)
@@ -73,7 +72,10 @@ func Pools(list []string, kinds map[string]*wire.RoomSettings) (map[string]*Pool
 	}
 	for _, name := range slices.Sorted(maps.Keys(pools)) {
 		p := pools[name]
-		p.Min = cmp.Or(p.Min, Span{float64(p.Max), float64(p.Max)})
+		p.Min = cmp.Or(p.Min, search.Span{First: float64(p.Max), Last: float64(p.Max)})
+		if p.Balance == "" && len(p.Near) > 0 {
+			p.Balance = p.Near[0].Name
+		}
 		p.lobby = kinds[p.Kind].GetLobby()
 		p.Group = cmp.Or(p.lobby.GetGroup(), ":"+name)
 		if err := p.check(); err != nil {
@@ -115,6 +117,18 @@ func (p *Pool) setRule(rule, value string) (err error) {
 		if p.Outside = value == "outside"; !p.Outside && value != "builtin" {
 			err = errors.New("must be builtin or outside")
 		}
+	case "balance":
+		if p.Balance = value; !wire.ValidID(value) {
+			err = errors.New("must be the name of a numeric attribute")
+		}
+	case "blocks":
+		if p.IgnoreBlocks = value == "ignore"; !p.IgnoreBlocks && value != "separate" {
+			err = errors.New("must be separate or ignore")
+		}
+	case "backfill":
+		if p.Backfill = value == "on"; !p.Backfill && value != "off" {
+			err = errors.New("must be on or off")
+		}
 	case "offline":
 		if p.KeepOffline = value == "keep"; !p.KeepOffline && value != "end" {
 			err = errors.New("must be end or keep")
@@ -128,8 +142,8 @@ func (p *Pool) setRule(rule, value string) (err error) {
 		ms, err = parseCount(value, maxReady)
 		p.ReadyMs = int64(ms)
 	default:
-		err = errors.New("unknown rule; valid rules: " +
-			"kind, max, min, team, equal, near, client, region, ping, widen_ms, matcher, offline, owner, ready_ms")
+		err = errors.New("unknown rule; valid rules: kind, max, min, team, equal, near, balance, client, region, " +
+			"ping, widen_ms, blocks, backfill, matcher, offline, owner, ready_ms")
 	}
 	return err
 }
@@ -142,7 +156,7 @@ func parseCount(text string, most int) (int, error) {
 	return n, nil
 }
 
-func parseSpan(text string) (Span, error) {
+func parseSpan(text string) (search.Span, error) {
 	first, last, changes := strings.Cut(text, "..")
 	if !changes {
 		last = first
@@ -150,9 +164,9 @@ func parseSpan(text string) (Span, error) {
 	a, badFirst := strconv.ParseFloat(first, 64)
 	b, badLast := strconv.ParseFloat(last, 64)
 	if badFirst != nil || badLast != nil || !(min(a, b) > 0) || math.IsInf(a+b, 0) {
-		return Span{}, errors.New("must be a number above 0, or a range such as 50..400")
+		return search.Span{}, errors.New("must be a number above 0, or a range such as 50..400")
 	}
-	return Span{a, b}, nil
+	return search.Span{First: a, Last: b}, nil
 }
 
 func appendName(names *[]string, name string) error {
@@ -194,10 +208,15 @@ func (p *Pool) check() error {
 }
 
 // attributes returns the names of the attributes that every ticket must have.
-func (p *Pool) attributes() []string {
-	names := slices.Clone(p.Equal)
+func (p *Pool) attributes() []string { return slices.Concat(p.Equal, p.numbers()) }
+
+// numbers returns the names of the attributes that must be numbers. A name can occur twice.
+func (p *Pool) numbers() (names []string) {
 	for _, n := range p.Near {
 		names = append(names, n.Name)
+	}
+	if p.Balance != "" {
+		names = append(names, p.Balance)
 	}
 	return names
 }

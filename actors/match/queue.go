@@ -9,6 +9,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
+	"muster/actors/match/search"
 	"muster/clients/wire"
 )
 
@@ -24,7 +25,9 @@ type queue struct {
 	tickets    ticketList
 	byUser     map[string]*ticket
 	byRoom     map[string][]*ticket // the tickets of each match
-	pending    int                  // tickets without a state
+	vacancies  map[string]*vacancy  // by room
+	blocks     blockLists
+	pending    int // tickets without a state
 	rejections seating.Rejections
 	started    bool // it has had a step since it was restored
 
@@ -34,7 +37,7 @@ type queue struct {
 
 type ticket struct {
 	Entry
-	traits
+	traits  search.Ticket
 	counted int  // its players, if they count towards ticketList.waiting
 	planned bool // it has not changed since the last search
 	removed bool
@@ -94,6 +97,8 @@ func restoreQueue(name string, pool *Pool, rows core.Rows) *queue {
 		q.index(t)
 		return true
 	})
+	q.restoreVacancies(rows)
+	q.restoreBlocks(rows)
 	return q
 }
 
@@ -134,7 +139,7 @@ type step struct {
 	out     *kernel.Output
 	effects Effects
 
-	scanBytes int // see hasRoom
+	bytes int // the size of the tickets in its writes and messages
 }
 
 // Step implements kernel.Actor.
@@ -145,6 +150,7 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 	if !q.started {
 		q.started = true
 		s.holdInheritedTickets()
+		s.dropOrphanedBlocks()
 	}
 	numbers := q.head.Numbers
 	switch m, _ := in.Message.(*seating.Message); {
@@ -156,6 +162,12 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 		s.applyPause(m.GetPause())
 	case m.GetRoster() != nil:
 		s.applyRoster(m.GetRoster())
+	case m.GetBlocks() != nil:
+		s.applyBlocks(m.GetBlocks())
+	case m.GetVacancy() != nil:
+		s.applyVacancy(m.GetVacancy())
+	case m.GetMatchNews().GetTicket() != 0:
+		s.applyFillNews(m.GetMatchNews())
 	case m.GetMatchNews() != nil:
 		s.applyMatchNews(m.GetMatchNews())
 	case in.Timer && s.now >= q.nextScan:

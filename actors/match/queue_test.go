@@ -288,16 +288,24 @@ func TestWhoFitsWhom(t *testing.T) {
 		{"max=4 min=4..2", []waits{{players: 1, seconds: 14}, one, one}, ""},
 		{"max=4 min=4..2", []waits{{players: 1, seconds: 15}, one, one}, "0 1 2;"},
 		{"max=4" + teams, []waits{one, one, two}, "0blue 1blue 2red;"},
-		{"max=4" + teams, []waits{one, one, one, two}, "3red 0blue 1blue;"},
+		{"max=4" + teams, []waits{one, one, one, two}, "0blue 1blue 3red;"},
 		{"max=6" + teams, []waits{two, two, two}, ""},
 		{"max=12" + teams, []waits{three, three, two, two, two}, "0red 1red 2blue 3blue 4blue;"},
 		{"max=6 min=4" + teams, []waits{three, one}, ""},
+		{"max=4 near=r:400" + teams, []waits{rated(0, 1000), rated(0, 1300), rated(0, 1000), rated(0, 1300)},
+			"0red 1blue 2blue 3red;"},
+		{"max=4 balance=r" + teams, []waits{rated(0, 1), rated(0, 5), rated(0, 3), rated(0, 7)},
+			"0red 1blue 2blue 3red;"},
+		{"max=10" + teams, []waits{two, two, two, two, three, three}, "0red 1blue 4red 5blue;"},
+		{"max=10 min=10..6" + teams, []waits{{players: 3, seconds: 30}, two, three}, "0red 2blue;"},
+		{"max=10 min=10..6" + teams, []waits{{players: 5, seconds: 30}, one, one, one}, ""},
+		{"max=6 min=3" + teams, []waits{one, one, one}, ""},
 		{regions, []waits{at(0, `{"eu":40,"us":30}`), at(0, `{"eu":10,"us":45}`)}, "0 1us;"},
 		{regions, []waits{at(30, `{"eu":100}`), at(0, `{"eu":100}`), at(0, `{"us":1}`)}, ""},
 		{regions, []waits{at(30, `{"eu":100}`), at(15, `{"eu":100}`)}, "0 1eu;"},
 	} {
 		p, got := pool(c.rules).pools["q"], ""
-		for m := range p.matches(0, p.ticketsOf(c.waiting)) {
+		for _, m := range p.matches(0, p.ticketsOf(c.waiting), nil) {
 			var picks []string
 			for i, t := range m.tickets {
 				picks = append(picks, fmt.Sprint(t.Ticket.Id)+m.teams[i])
@@ -322,6 +330,9 @@ func TestWrongPools(t *testing.T) {
 		"game:owner=oldest":                    "must be none or player",
 		"game:ready_ms=0":                      "between 1 and 3600000",
 		"game:ping=NaN":                        "must be a number",
+		"game:backfill=yes":                    "must be on or off",
+		"game:blocks=off":                      "must be separate or ignore",
+		"game:balance=a:b":                     "numeric attribute",
 		"game:near=rating":                     "and its distance",
 		"game:client=rating":                   "no rule uses the attribute rating",
 		"game:team=red":                        "cannot seat a full match",

@@ -128,7 +128,7 @@ func (s *step) storeUpdate(t *ticket, before *wire.Ticket) {
 // requeue returns a ticket from a match to its place in the queue, unless its party has broken up meanwhile.
 func (s *step) requeue(t *ticket) {
 	t.Ticket.Room, t.Ticket.Region, t.Ticket.Type, t.Lease, t.LeasedUntil = "", "", "", 0, 0
-	if !t.Outdated || s.reviseTicket(t) {
+	if t.Fills = false; !t.Outdated || s.reviseTicket(t) {
 		s.setState(t, waiting)
 	}
 }

@@ -35,11 +35,10 @@ func (s *step) scanTickets() {
 	}
 }
 
-// hasRoom reports whether the step can take on more writes. bytes is the size of the tickets that it would write.
+// hasRoom reports whether the step can also write tickets of a total size.
 func (s *step) hasRoom(bytes int) bool {
 	n := len(s.out.Writes) + len(s.out.Messages)
-	s.scanBytes += bytes
-	return n == 0 || n < writesPerStep && s.scanBytes <= bytesPerStep
+	return n == 0 || n < writesPerStep && s.bytes+bytes <= bytesPerStep
 }
 
 // checkTickets ends the expired tickets, and reports whether it has seen all of them.
@@ -62,8 +61,8 @@ func (s *step) checkTickets() bool {
 	return true
 }
 
-// createMatches reports whether it has created all matches of the scan. It skips a match if one of its tickets has
-// changed since the search.
+// createMatches reports whether it has created all matches of the scan. It skips a match if one of its tickets or its
+// vacancy has changed since the search.
 func (s *step) createMatches() bool {
 	if !s.scan.searched && s.pool != nil && !s.pool.Outside {
 		s.scan.searched, s.scan.matches = true, s.findMatches()
@@ -71,26 +70,20 @@ func (s *step) createMatches() bool {
 	changed := func(t *ticket) bool { return !t.planned || !t.matchable(s.now) }
 	for ; len(s.scan.matches) > 0; s.scan.matches = s.scan.matches[1:] {
 		m, bytes := s.scan.matches[0], 0
-		if slices.ContainsFunc(m.tickets, changed) {
+		if slices.ContainsFunc(m.tickets, changed) || m.vacancy != nil && s.vacancies[m.vacancy.room] != m.vacancy {
 			continue
 		}
 		for _, t := range m.tickets {
-			bytes += proto.Size(t.Ticket)
+			bytes += proto.Size(&t.Entry)
 		}
 		if !s.hasRoom(bytes) {
 			return false
 		}
-		s.createMatch(m)
-	}
-	return true
-}
-
-func (s *step) findMatches() []candidate {
-	free := make([]*ticket, 0, s.tickets.waiting.tickets)
-	for t := range s.tickets.all() {
-		if t.planned = t.matchable(s.now); t.planned {
-			free = append(free, t)
+		if m.vacancy != nil {
+			s.fillVacancy(m)
+		} else {
+			s.createMatch(m)
 		}
 	}
-	return slices.Collect(s.pool.matches(s.now, free))
+	return true
 }

@@ -72,11 +72,13 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 	u.Touch(now, in)
 	m, _ := in.Message.(*seating.Message)
 	s, update := &seatsStep{user: u.user, all: holdsOf(rows), out: &out}, hold{m.GetHold(), in.From}
-	out.Effects = &s.effects
+	out.Effects, s.blocks = &s.effects, kernel.EnvOf[SeatsEnv](in).Blocks
 	switch {
 	case in.Command != nil:
 		out.Wait = len(taken(s.all)) < len(s.all) // the join for a granted hold may already have been answered
 		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: listHolds(rows)}}
+	case m.GetBlocksChanged():
+		s.updateBlocks()
 	case m.GetErased():
 		s.eraseUser()
 	case update.Holding == nil:
@@ -98,6 +100,7 @@ type seatsStep struct {
 	all     []hold
 	out     *kernel.Output
 	effects Effects
+	blocks  func() (blocked, blockedBy []string) // may be nil
 }
 
 // competitors returns the other holds that count against the same limit as h.
@@ -132,6 +135,7 @@ func (s *seatsStep) handleRequested(h hold) {
 			h.Order = s.all[len(s.all)-1].Order + 1
 		}
 		s.storeHold(h)
+		s.introduceBlocks(h)
 		s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_GRANTED})
 	}
 }

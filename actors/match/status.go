@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
@@ -25,6 +23,7 @@ func StatusOf(a kernel.Actor, now time.Time) *wire.PoolStatus {
 func (q *queue) status(now int64) *wire.PoolStatus {
 	status := &wire.PoolStatus{
 		Pool: q.name, Tickets: uint32(q.tickets.waiting.tickets), Players: uint32(q.tickets.waiting.players),
+		Vacancies: uint32(len(q.vacancies)),
 	}
 	for t := range q.tickets.all() {
 		if t.counted > 0 {
@@ -60,7 +59,7 @@ func (p *Pool) whyUnmatchable(t *ticket) string {
 		return "party"
 	}
 	widest := min(1, float64(t.Ticket.Until-t.Ticket.Since)/float64(p.WidenMs))
-	if slices.Min(t.pings) > max(p.Ping.First, p.Ping.at(widest)) {
+	if slices.Min(t.traits.Pings) > max(p.Ping.First, p.Ping.At(widest)) {
 		return "ping"
 	}
 	return ""
@@ -70,7 +69,6 @@ func (p *Pool) whyUnmatchable(t *ticket) string {
 func (s *step) reviewUnmatchable(t *ticket) {
 	if why := s.pool.whyUnmatchable(t); why != t.Ticket.Unmatchable {
 		t.Ticket.Unmatchable = why
-		s.scanBytes += proto.Size(t.Ticket)
 		s.storeTicket(t)
 		s.sendHolding(t, &seating.Holding{Stage: seating.Holding_TAKEN})
 	}

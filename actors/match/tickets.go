@@ -165,6 +165,7 @@ func (s *step) endTicket(t *ticket, reason string) {
 	s.tickets.remove(t)
 	for _, user := range t.Ticket.Users {
 		delete(s.byUser, user)
+		s.dropBlocks(user)
 	}
 	if t.Ticket.State != "" {
 		t.Ticket.State, t.Ticket.Reason = ended, reason
@@ -189,6 +190,7 @@ func (s *step) setState(t *ticket, state string) {
 
 func (s *step) storeTicket(t *ticket) {
 	s.tickets.update(t)
+	s.bytes += proto.Size(&t.Entry)
 	s.out.Writes = append(s.out.Writes, core.Put{Row: ticketRow(t.Ticket.Id), Value: &t.Entry})
 }
 
@@ -199,6 +201,7 @@ func (s *step) reportTicket(t *ticket) {
 
 func (s *step) sendHolding(t *ticket, h *seating.Holding) {
 	h.Number, h.Ticket, h.Attended = t.Ticket.Id, publicTicket(t), s.attended(t)
+	s.bytes += t.size() * proto.Size(h)
 	for _, user := range t.Ticket.Users {
 		s.out.Send(seating.SeatsKind, user, &seating.Message{What: &seating.Message_Hold{Hold: h}})
 	}

@@ -31,9 +31,10 @@ type world struct {
 	tokens  map[string]string         // attributes, by user
 	pushed  map[string][]*wire.Ticket // by user
 
-	connections map[string]Connection // by user
-	opened      int64                 // of the queues' shard
-	hook        bool                  // a launch hook is configured
+	connections map[string]Connection  // by user
+	blocks      map[string][2][]string // by user: whom they have blocked, and who has blocked them
+	opened      int64                  // of the queues' shard
+	hook        bool                   // a launch hook is configured
 
 	here  func(user string) bool // in any lobby; nil: not known
 	bug   func(a *actor, in *kernel.Input, out *kernel.Output)
@@ -139,7 +140,9 @@ func (w *world) step(to name, c *call) {
 	case seating.QueueKind:
 		c.in.Env = &QueueEnv{Party: c.party, Opened: w.opened}
 	case seating.SeatsKind:
-		c.in.Env = &SeatsEnv{Connection: w.connections[to.id]}
+		c.in.Env = &SeatsEnv{Connection: w.connections[to.id], Blocks: func() (_, _ []string) {
+			return w.blocks[to.id][0], w.blocks[to.id][1]
+		}}
 	default:
 		env := &lobby.Env{Party: c.party}
 		c.in.Env, env.Defaults, env.World.Here = env, w.kinds[wire.KindOf(to.id)], w.here

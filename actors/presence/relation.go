@@ -63,6 +63,18 @@ func (rs relations) count(bits Relation) (n int) {
 // Blocks reports that the user has blocked another.
 func (u *User) Blocks(other string) bool { return u.relations().of(other).bits&RelationBlocked != 0 }
 
+// BlockLists returns whom the user has blocked, and who has blocked them. The user must not learn the second list.
+func (u *User) BlockLists() (blocked, blockedBy []string) {
+	for _, r := range u.relations() {
+		if r.bits&RelationBlocked != 0 {
+			blocked = append(blocked, r.other)
+		} else if r.bits&RelationBlockedBy != 0 {
+			blockedBy = append(blockedBy, r.other)
+		}
+	}
+	return blocked, blockedBy
+}
+
 // Shown is what the user may be told: not who has blocked it or names it, nor the request of one whom it blocked.
 func (r Relation) Shown() Relation {
 	r &^= RelationBlockedBy | RelationNamed

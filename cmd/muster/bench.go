@@ -33,6 +33,7 @@ Scenarios:
   room     persistent rooms, compared with Centrifugo (run "make peer" first)
   crowd    a room with 10,000 occupants on two edge nodes
   lobby    lobbies under game load, and compared with Colyseus (run "make colyseus" first)
+  match    waits, team balance and CPU of matchmaking, simulated in virtual time without a server
 
 The command fails if an update is lost or a client ends with the wrong state.
 See docs/internals/performance.md for the method and published results.`

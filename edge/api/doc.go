@@ -19,6 +19,7 @@
 //	presence.go, lists.go, rooms.go                reading presence and occupants
 //	chat.go, members.go                            persistent rooms and their members
 //	lobbies.go, servers.go                         lobbies; what a game server may call
+//	pools.go                                       the list of matchmaking pools
 //	acts.go, owned.go, relations.go, contacts.go   changes to a user
 //	publish.go, outbox.go                          the outbox
 //	events.go, stream.go, cursor.go                the event feed

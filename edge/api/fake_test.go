@@ -319,6 +319,8 @@ func (f *fakeCore) ask(shard uint32, ask *link.Ask) *link.Answer {
 			a.Contacts = []*link.ContactRow{{User: pages[at]}}
 			a.More, a.After = at+1 < len(pages), strings.Repeat("x", at+1)
 		}
+	case *link.Ask_Pools:
+		a.Json = `["duel"]`
 	case *link.Ask_Lobby:
 		f.mine(shard, ask.App, link.KindRoom, what.Lobby)
 		a.Json = `{"changes":[]}`

@@ -31,4 +31,5 @@
 //	lobbymodel.go, lobbyacts.go                         a game's load, and what its players do
 //	lobbyrush.go, lobbystorm.go, leftovers.go           many come, go or are slow; storms; what is left in the end
 //	colyseus.go, colyseus.mjs                           lobbies beside Colyseus
+//	match.go                                            matchmaking, simulated by package matchsim
 package bench

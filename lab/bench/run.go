@@ -39,7 +39,7 @@ func Run(ctx context.Context, opt Options) error {
 		"churn": onOneServer((*runner).churn), "slow": onOneServer((*runner).slow), "growth": (*runner).growth,
 		"send": onOneServer((*runner).send), "offline": (*runner).offline, "groups": (*runner).groups,
 		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
-		"crowd": (*runner).crowd, "lobby": (*runner).lobby,
+		"crowd": (*runner).crowd, "lobby": (*runner).lobby, "match": (*runner).match,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {
@@ -74,7 +74,7 @@ func (r *runner) done(result *Result, err error) error {
 	if err != nil {
 		result.Error = err.Error()
 	}
-	if r.opt.URL == "" {
+	if r.opt.URL == "" && r.opt.Scenario != "match" { // which has no server
 		result.Notes["server"] = r.place.String()
 		result.Notes["raised"] = strings.Join(append(raised, r.opt.Serve...), " ")
 	}

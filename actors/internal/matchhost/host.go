@@ -15,6 +15,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/lobby/seating"
 	"muster/actors/match"
+	"muster/actors/presence"
 	"muster/actors/shard"
 	"muster/clients/wire"
 )
@@ -30,6 +31,9 @@ type Config struct {
 // TicketStats counts the changes of a node's tickets.
 type TicketStats struct {
 	Tickets [len(ticketChanges)]atomic.Uint64 // in the order of TicketChanges
+	Pools   []string                          // the names of all pools, sorted
+
+	queues [link.Shards]atomic.Pointer[[]*wire.PoolStatus] // of the queues that each shard has in memory
 }
 
 var ticketChanges = [...]string{
@@ -41,24 +45,31 @@ var ticketChanges = [...]string{
 func (*TicketStats) TicketChanges() []string { return ticketChanges[:] }
 
 type host struct {
-	cfg       *Config
-	shard     *shard.Shard
-	users     *presencehost.Host
-	seats     *shard.DurableKind
-	attendees map[core.Key]*attendee
+	cfg          *Config
+	shard        *shard.Shard
+	users        *presencehost.Host
+	seats        *shard.DurableKind
+	queues       *shard.DurableKind
+	attendees    map[core.Key]*attendee
+	loaded       map[core.Key]bool // the queues that may be in memory
+	lastRelation relationChange
 }
 
 // Register adds matchmaking to a shard.
 func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
-	h := &host{cfg: cfg, shard: s, users: users}
+	h := &host{cfg: cfg, shard: s, users: users, loaded: map[core.Key]bool{}}
 	h.seats = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: match.UserSeats, Owner: wire.CommandSpec_SEATS, Urgent: true, Finish: h.finishSeats,
 		Prepare: func(step *shard.DurableStep, now time.Time) {
-			step.In.Env = &match.SeatsEnv{Connection: h.connectionOf(step.Key, now)}
+			step.In.Env = &match.SeatsEnv{
+				Connection: h.connectionOf(step.Key, now),
+				Blocks:     func() (blocked, blockedBy []string) { return users.Peek(step.Key, now).BlockLists() },
+			}
 		},
 	})
-	shard.RegisterDurable(s, shard.DurableSpec{
+	h.queues = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: match.Queues(cfg.Pools), Owner: wire.CommandSpec_QUEUE, Urgent: true, Propose: h.recordTickets,
+		Activated: func(k core.Key) { h.loaded[k] = true },
 		Admit: func(_ core.Key, in *kernel.Input) (link.Code, string) {
 			return s.Storage.Admit(DiskNeed(in.Command))
 		},
@@ -74,6 +85,10 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	s.On.Stop.Add(func() { h.attendees = nil })
 	s.On.Second.Add(h.checkAttendees)
 	users.On.Stepped.Add(h.checkAttendee)
+	s.On.Second.Add(h.sampleQueues)
+	s.On.Stop.Add(func() { cfg.Stats.queues[s.ID].Store(nil) })
+	s.On.Query.Add(h.answerPools)
+	users.On.Record.Add(h.forwardBlocks)
 	users.On.Erased.Add(h.eraseSeats)
 }
 
@@ -116,5 +131,22 @@ func (h *host) eraseSeats(p *shard.Proposal, k core.Key, _ bool, now time.Time) 
 	if match.Holds(h.seats.Rows(k)) {
 		erased := &seating.Message{What: &seating.Message_Erased{Erased: true}}
 		p.AddMessage(conversationshost.List(k), h.seats.Actor(k), erased, now)
+	}
+}
+
+// relationChange identifies the records that one proposal has for one user.
+type relationChange struct {
+	proposal *shard.Proposal
+	user     core.Key
+}
+
+// forwardBlocks makes a waiting user's seats actor send their blocks again, once for all records of a change.
+func (h *host) forwardBlocks(p *shard.Proposal, k core.Key, r presence.Record, now time.Time) {
+	if _, ok := r.(presence.RelationSet); !ok || len(h.cfg.Pools) == 0 || h.lastRelation == (relationChange{p, k}) {
+		return
+	}
+	if h.lastRelation = (relationChange{p, k}); match.HasTicket(h.seats.Rows(k)) {
+		changed := &seating.Message{What: &seating.Message_BlocksChanged{BlocksChanged: true}}
+		p.AddMessage(conversationshost.List(k), h.seats.Actor(k), changed, now)
 	}
 }

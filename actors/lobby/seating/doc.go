@@ -15,4 +15,5 @@
 //	messages.proto                 messages between lobbies, queues and seats actors
 //	group.go, rejections.go        seats in an exclusive group
 //	party.go, match.go             users who join together; the players of a match
+//	backfill.go                    more players for a match, from its pool
 package seating

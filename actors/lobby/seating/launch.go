@@ -78,6 +78,7 @@ func (s *Step) returnToOpen(cause string) {
 	shown := life.Shown
 	s.launchChange = LaunchChange{Ended: shown.Launch, Failed: cause == failed, ServerGone: cause == ServerGone}
 	life.Server, shown.Launch, shown.Address, shown.Data, shown.Backfill = "", "", "", "", 0
+	s.forgetDeductions()
 	s.enterPhase(wire.PhaseOpen, cause, wire.NoEnd)
 	if was {
 		s.updateGraces()
@@ -129,6 +130,7 @@ func (s *Step) ApplyServerUpdate(m *wire.LobbyServer) kernel.Reply {
 	shown.Address, shown.Data = cmp.Or(m.Address, shown.Address), cmp.Or(m.Data, shown.Data)
 	if m.Backfill != nil {
 		shown.Backfill = *m.Backfill
+		s.forgetDeductions()
 	}
 	if s.phase() == wire.PhaseAllocating && (shown.Address != "" || !s.UsesHook()) {
 		s.startGame(attached)

@@ -33,6 +33,7 @@ func (s *Step) ReserveMatch(m *Match) kernel.Reply {
 	if r.OK() {
 		s.head.Match, s.head.Awaited = m.Shown, s.users()
 		s.head.Rules = cmp.Or(proto.CloneOf(m.Rules), &MatchRules{})
+		s.head.Backfill = proto.CloneOf(m.Backfill)
 		s.storeDetails(m.Players)
 	}
 	return r
@@ -41,8 +42,9 @@ func (s *Step) ReserveMatch(m *Match) kernel.Reply {
 // storeDetails stores the details of players who have just been given seats. They are deleted with the seats.
 func (s *Step) storeDetails(players []*Player) {
 	for _, p := range players {
-		s.seats[p.User].Details = p.Details
+		s.seats[p.User].Details, s.seats[p.User].Attributes = p.Details, p.Attributes
 	}
+	s.recordOffers(players)
 }
 
 // MatchDetails returns what the backend knows about the lobby's match, or nil if no queue has created the lobby.
@@ -84,10 +86,11 @@ func (s *Step) CompleteMatch() {
 	s.head.Awaited, s.headDirty = nil, true
 }
 
-// DeclineMatch frees the seats of players who will not join. It does nothing once the match is complete.
+// DeclineMatch frees the seats of players who will not join. It does nothing once all players of their match, or
+// of their ticket in a backfill, have joined.
 func (s *Step) DeclineMatch(users []string) {
 	for _, user := range users {
-		if slices.Contains(s.head.Awaited, user) {
+		if slices.Contains(s.head.Awaited, user) || s.isFilling(user) {
 			s.FreeSeat(user, Left)
 		}
 	}

@@ -897,12 +897,10 @@ func (x *Player) GetDetails() *wire.MatchPlayer {
 // Backfill is what the lobby of a match stores in order to get more players from its pool.
 type Backfill struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Size          uint32                 `protobuf:"varint,1,opt,name=size,proto3" json:"size,omitempty"`               // the number of players that were matched
-	Max           uint32                 `protobuf:"varint,2,opt,name=max,proto3" json:"max,omitempty"`                 // the pool's limit of players
-	Attributes    string                 `protobuf:"bytes,3,opt,name=attributes,proto3" json:"attributes,omitempty"`    // of the match's oldest ticket, for when none of its players is left
-	Played        bool                   `protobuf:"varint,4,opt,name=played,proto3" json:"played,omitempty"`           // a game has started
-	Offered       []uint32               `protobuf:"fixed32,5,rep,packed,name=offered,proto3" json:"offered,omitempty"` // the hashes of the users who have had a seat from the pool, oldest first
-	Pending       []*Fill                `protobuf:"bytes,6,rep,name=pending,proto3" json:"pending,omitempty"`          // those whose players have not all joined yet
+	Max           uint32                 `protobuf:"varint,1,opt,name=max,proto3" json:"max,omitempty"`                 // the pool's limit of players
+	Attributes    string                 `protobuf:"bytes,2,opt,name=attributes,proto3" json:"attributes,omitempty"`    // Player.attributes of the oldest ticket, for when none of the players is left
+	Offered       []uint32               `protobuf:"fixed32,3,rep,packed,name=offered,proto3" json:"offered,omitempty"` // the hashes of the users who have had a seat from the pool, oldest first
+	Pending       []*Fill                `protobuf:"bytes,4,rep,name=pending,proto3" json:"pending,omitempty"`          // those whose players have not all joined yet
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -937,13 +935,6 @@ func (*Backfill) Descriptor() ([]byte, []int) {
 	return file_actors_lobby_seating_messages_proto_rawDescGZIP(), []int{9}
 }
 
-func (x *Backfill) GetSize() uint32 {
-	if x != nil {
-		return x.Size
-	}
-	return 0
-}
-
 func (x *Backfill) GetMax() uint32 {
 	if x != nil {
 		return x.Max
@@ -956,13 +947,6 @@ func (x *Backfill) GetAttributes() string {
 		return x.Attributes
 	}
 	return ""
-}
-
-func (x *Backfill) GetPlayed() bool {
-	if x != nil {
-		return x.Played
-	}
-	return false
 }
 
 func (x *Backfill) GetOffered() []uint32 {
@@ -986,8 +970,8 @@ type Vacancy struct {
 	Types         []*wire.FreeSeats      `protobuf:"bytes,2,rep,name=types,proto3" json:"types,omitempty"`
 	Players       []*Player              `protobuf:"bytes,3,rep,name=players,proto3" json:"players,omitempty"` // all who have a seat, except spectators
 	Region        string                 `protobuf:"bytes,4,opt,name=region,proto3" json:"region,omitempty"`
-	Size          uint32                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"` // these three are copied from Backfill
-	Attributes    string                 `protobuf:"bytes,6,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	Size          uint32                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`            // MatchRules.size
+	Attributes    string                 `protobuf:"bytes,6,opt,name=attributes,proto3" json:"attributes,omitempty"` // these two are copied from Backfill
 	Offered       []uint32               `protobuf:"fixed32,7,rep,packed,name=offered,proto3" json:"offered,omitempty"`
 	Since         int64                  `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"` // only in the queue's row: when the lobby began to wait
 	unknownFields protoimpl.UnknownFields
@@ -1085,6 +1069,7 @@ type Fill struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	Players       []*Player              `protobuf:"bytes,2,rep,name=players,proto3" json:"players,omitempty"`
+	Counted       bool                   `protobuf:"varint,3,opt,name=counted,proto3" json:"counted,omitempty"` // only in the lobby's row: the seats were deducted from the current Lobby.backfill
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1131,6 +1116,13 @@ func (x *Fill) GetPlayers() []*Player {
 		return x.Players
 	}
 	return nil
+}
+
+func (x *Fill) GetCounted() bool {
+	if x != nil {
+		return x.Counted
+	}
+	return false
 }
 
 // Blocks lists the users whom a ticket's user must not be matched with. It replaces the previous list.
@@ -1678,16 +1670,14 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18U \x01(\tR\n" +
 	"attributes\x120\n" +
-	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\"\xb0\x01\n" +
-	"\bBackfill\x12\x12\n" +
-	"\x04size\x18\x01 \x01(\rR\x04size\x12\x10\n" +
-	"\x03max\x18\x02 \x01(\rR\x03max\x12\x1e\n" +
+	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\"\x84\x01\n" +
+	"\bBackfill\x12\x10\n" +
+	"\x03max\x18\x01 \x01(\rR\x03max\x12\x1e\n" +
 	"\n" +
-	"attributes\x18\x03 \x01(\tR\n" +
-	"attributes\x12\x16\n" +
-	"\x06played\x18\x04 \x01(\bR\x06played\x12\x18\n" +
-	"\aoffered\x18\x05 \x03(\aR\aoffered\x12,\n" +
-	"\apending\x18\x06 \x03(\v2\x12.muster.lobby.FillR\apending\"\xf5\x01\n" +
+	"attributes\x18\x02 \x01(\tR\n" +
+	"attributes\x12\x18\n" +
+	"\aoffered\x18\x03 \x03(\aR\aoffered\x12,\n" +
+	"\apending\x18\x04 \x03(\v2\x12.muster.lobby.FillR\apending\"\xf5\x01\n" +
 	"\aVacancy\x12\x12\n" +
 	"\x04free\x18\x01 \x01(\rR\x04free\x12*\n" +
 	"\x05types\x18\x02 \x03(\v2\x14.muster.v1.FreeSeatsR\x05types\x12.\n" +
@@ -1698,10 +1688,11 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"attributes\x18\x06 \x01(\tR\n" +
 	"attributes\x12\x18\n" +
 	"\aoffered\x18\a \x03(\aR\aoffered\x12\x14\n" +
-	"\x05since\x18\b \x01(\x03R\x05since\"N\n" +
+	"\x05since\x18\b \x01(\x03R\x05since\"h\n" +
 	"\x04Fill\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\x04R\x06ticket\x12.\n" +
-	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\"8\n" +
+	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\x12\x18\n" +
+	"\acounted\x18\x03 \x01(\bR\acounted\"8\n" +
 	"\x06Blocks\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\x04R\x06ticket\x12\x16\n" +
 	"\x06hashes\x18\x02 \x03(\aR\x06hashes\"\x9f\x01\n" +

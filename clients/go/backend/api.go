@@ -282,6 +282,13 @@ func (c *Client) Online(ctx context.Context, r OnlineRequest) (OnlineReply, erro
 	})
 }
 
+// ListPools calls GET /v1/pools. List the matchmaking pools.
+func (c *Client) ListPools(ctx context.Context) (PoolList, error) {
+	return ask[PoolList](ctx, c, call{
+		method: "GET", path: "/v1/pools",
+	})
+}
+
 // PoolStatus calls GET /v1/pools/{pool}. Get a pool's length and expected wait.
 func (c *Client) PoolStatus(ctx context.Context, pool string) (PoolStatus, error) {
 	return ask[PoolStatus](ctx, c, call{
@@ -2229,6 +2236,11 @@ type PinsReply struct {
 type PinsRequest struct {
 	// The number of pinned messages to skip. To get the next page, pass the previous reply's next.
 	Skip int64 `json:"-"`
+}
+
+type PoolList struct {
+	// The names of the pools, in alphabetical order.
+	Pools []string `json:"pools"`
 }
 
 // PoolStatus describes the queue of a matchmaking pool.

@@ -416,6 +416,12 @@ var Operations = class {
 			]
 		}, request, options);
 	}
+	listPools(options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/pools"
+		}, void 0, options);
+	}
 	poolStatus(pool, options) {
 		return this.call({
 			method: "GET",

@@ -120,6 +120,8 @@ declare abstract class Operations {
      * user who connects or disconnects in the meantime can be missing.
      */
     online(request?: OnlineRequest, options?: CallOptions): Promise<OnlineReply>;
+    /** List the matchmaking pools. */
+    listPools(options?: CallOptions): Promise<PoolList>;
     /** Get a pool's length and expected wait. */
     poolStatus(pool: string, options?: CallOptions): Promise<PoolStatus>;
     /**
@@ -1759,6 +1761,10 @@ export interface PinsReply {
 export interface PinsRequest {
     /** The number of pinned messages to skip. To get the next page, pass the previous reply's next. */
     skip?: number;
+}
+export interface PoolList {
+    /** The names of the pools, in alphabetical order. */
+    pools: string[];
 }
 /** PoolStatus describes the queue of a matchmaking pool. */
 export interface PoolStatus {

@@ -501,6 +501,13 @@ var Operations = class {
 			]
 		}, request, options);
 	}
+	/** List the matchmaking pools. */
+	listPools(options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/pools"
+		}, void 0, options);
+	}
 	/** Get a pool's length and expected wait. */
 	poolStatus(pool, options) {
 		return this.call({

@@ -1019,6 +1019,17 @@ components:
         - presences
         - complete
       type: object
+    PoolList:
+      additionalProperties: true
+      properties:
+        pools:
+          description: The names of the pools, in alphabetical order.
+          items:
+            type: string
+          type: array
+      required:
+        - pools
+      type: object
     Presence:
       additionalProperties: true
       properties:
@@ -4942,6 +4953,44 @@ paths:
       summary: List online users
       tags:
         - presence
+  /v1/pools:
+    get:
+      operationId: list-pools
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PoolList"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: List the matchmaking pools
+      tags:
+        - matchmaking
   /v1/pools/{pool}:
     get:
       operationId: pool-status

@@ -193,3 +193,12 @@ export interface Usage {
   apps: (UsageTotals & { app: string })[];
   rooms: { app: string; room: string; shard: number; history_bytes: number; messages: number }[];
 }
+
+export interface PoolStatus {
+  pool: string;
+  tickets?: number;
+  players?: number;
+  wait_ms?: number;
+  oldest_ms?: number;
+  vacancies?: number;
+}

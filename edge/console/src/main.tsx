@@ -7,6 +7,7 @@ import { Confirm } from "./confirm";
 import { FindPage } from "./find";
 import { type Desk, DeskContext, type Question, useDesk } from "./live";
 import { submitted } from "./parts";
+import { PoolsPage } from "./pools";
 import { RoomPage } from "./room";
 import { type SignedIn, SignIn, useStored } from "./signin";
 import { UsagePage } from "./usage";
@@ -50,6 +51,7 @@ const pageNames: Record<string, string> = {
   cluster: "Cluster",
   usage: "Disk usage",
   find: "Online users",
+  pools: "Matchmaking",
   actions: "Action log",
 };
 
@@ -127,6 +129,7 @@ function Page({ shown, page, id }: { shown: string; page: string; id: string }) 
   const cluster = useCluster();
   if (page === "cluster") return <ClusterPage live={cluster} />;
   if (page === "usage") return <UsagePage key={shown} app={id} />;
+  if (page === "pools") return <PoolsPage key={shown} />;
   if (page === "actions") return <ActionsPage key={shown} />;
   if (page === "user" && id) return <UserPage key={shown} user={id} />;
   if (page === "room" && id) return <RoomPage key={shown} id={id} />;
@@ -135,7 +138,7 @@ function Page({ shown, page, id }: { shown: string; page: string; id: string }) 
 
 function Navigation({ page }: { page: string }) {
   const { key, link } = useDesk();
-  const pages = { ...(!key.app && operatorPages), find: "Users", actions: "Action log" };
+  const pages = { ...(!key.app && operatorPages), find: "Users", pools: "Pools", actions: "Action log" };
   return (
     <nav class="row">
       <span class="brand">

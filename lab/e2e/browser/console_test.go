@@ -47,7 +47,8 @@ func TestConsole(t *testing.T) {
 	var err error
 	if c.nodes, err = node.StartCluster(ctx, 3, node.Config{
 		Dev: true, Version: "0.1.0", APIKey: []string{"ops/*:" + opsKey, "shop:" + shopOwn},
-		Log: slog.New(slog.DiscardHandler),
+		Log:          slog.New(slog.DiscardHandler),
+		RoomDefaults: []string{"ranked:lobby.capacity=10"}, Pools: []string{"ranked:max=10", "casual:kind=ranked"},
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -94,6 +95,10 @@ func (c *consoleRig) populate(ctx context.Context, t *testing.T) {
 	insist(t, func() (err error) { c.lobby, err = bob.JoinLobby(ctx, &muster.Join{Room: c.owned.ID()}); return err })
 	insist(t, func() (err error) { c.room, err = ann.CreateRoom(ctx, muster.NewRoom{Kind: "team"}); return err })
 	insist(t, func() error { _, err := ann.Send(ctx, c.room, "a secret"); return err })
+	insist(t, func() error {
+		_, err := bob.Queue(ctx, &muster.NewTicket{Pool: "ranked", TtlMs: 3_600_000})
+		return err
+	})
 
 	var busy sync.WaitGroup
 	t.Cleanup(busy.Wait)
@@ -240,6 +245,7 @@ func (c *consoleRig) testNarrow(t *testing.T) {
 	for _, page := range []struct{ name, hash, shows string }{
 		{"cluster", "cluster", saying("#chart-sessions b", "5")},
 		{"usage", "usage", saying("#usage-rooms", c.room)},
+		{"pools", "pools", saying("#pools tr", `^ranked11–[\d.]+ s0$`) + " && " + saying("#pools tr", "^casual00––0$")},
 		{"online", "find", saying("#online", "<img src=x>")},
 		{"user", "user?id=ann",
 			saying("#watchers", "<img src=x>") + " && " + testkit.HasText(`[data-name="Status"] dd`, markup)},
@@ -275,6 +281,9 @@ func (c *consoleRig) testBoundKey(t *testing.T) {
 	tb.Eventually("sees nobody of the other app", saying("#online", "No online users"))
 	tb.Require("has its name, and no cluster",
 		testkit.HasText(".account span", "key 2")+" && "+testkit.Not(saying("nav", "Cluster|Disk")))
+	tb.Click(`nav a[href="#pools"]`)
+	tb.Eventually("its own queues", saying("#pools", "app shop.*ranked00––0$"))
+	screenshot(tb, "pools")
 	tb.Click(`nav a[href="#actions"]`)
 	tb.Eventually("its own log alone",
 		saying("#app-actions", "shop.*No actions yet")+" && "+testkit.Not(testkit.Visible("#cluster-actions")))

@@ -224,6 +224,11 @@ export abstract class Operations {
     return this.call({ method: "GET", path: "/v1/online", query: ["prefix", "cursor", "limit"] }, request, options);
   }
 
+  /** List the matchmaking pools. */
+  listPools(options?: CallOptions): Promise<PoolList> {
+    return this.call({ method: "GET", path: "/v1/pools" }, undefined, options);
+  }
+
   /** Get a pool's length and expected wait. */
   poolStatus(pool: string, options?: CallOptions): Promise<PoolStatus> {
     return this.call({ method: "GET", path: "/v1/pools/{pool}", args: [pool], asUser: true }, undefined, options);
@@ -2131,6 +2136,11 @@ export interface PinsReply {
 export interface PinsRequest {
   /** The number of pinned messages to skip. To get the next page, pass the previous reply's next. */
   skip?: number;
+}
+
+export interface PoolList {
+  /** The names of the pools, in alphabetical order. */
+  pools: string[];
 }
 
 /** PoolStatus describes the queue of a matchmaking pool. */

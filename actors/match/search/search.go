@@ -1,0 +1,180 @@
+package search
+
+import (
+	"cmp"
+	"math"
+	"slices"
+)
+
+// Span is a limit that changes while a ticket waits.
+type Span struct{ First, Last float64 }
+
+// At returns the limit after a fraction of the widening time, from 0 to 1.
+func (s Span) At(part float64) float64 { return s.First + (s.Last-s.First)*part }
+
+// Rules are the rules of a pool. A pool without teams has one team.
+type Rules struct {
+	Teams, TeamSize int
+	Min             Span   // players
+	Near            []Span // the largest difference of each of Ticket.Values
+	Ping            Span   // ms
+	WidenMs         int64  // the time in which each Span goes from its first value to its last
+
+	// Patient lets a match wait for better teams, and tickets for an outlier; see patience.go. It requires that
+	// Ticket.Rating is the first value.
+	Patient bool
+}
+
+// Ticket is a player or a party.
+type Ticket struct {
+	Users  []uint64   // a hash of each user's ID
+	Avoid  [][]uint32 // sorted lists of the users whom it must not meet, by the low bits of their hashes
+	Since  int64      // Unix ms
+	Equal  string     // must be the same for all tickets of a match
+	Values []float64  // in the order of Rules.Near; at least one
+	Pings  []float64  // by region; at least one
+	Rating float64    // of each of its players, for balancing teams
+}
+
+// avoids reports whether t lists one of the users.
+func (t *Ticket) avoids(users []uint64) bool {
+	return slices.ContainsFunc(t.Avoid, func(list []uint32) bool { return containsAny(list, users) })
+}
+
+func containsAny(sorted []uint32, users []uint64) bool {
+	for _, user := range users {
+		if _, found := slices.BinarySearch(sorted, uint32(user)); found {
+			return true
+		}
+	}
+	return false
+}
+
+// Match is a new match, or the tickets that fill a vacancy.
+type Match struct {
+	Tickets []int // indexes into the tickets given to Run
+	Teams   []int // the team of each
+	Region  int
+	Vacancy int // an index into the vacancies given to Run, or -1 for a new match
+}
+
+// entry is a ticket during one run.
+type entry struct {
+	*Ticket
+	index    int // lower is older
+	size     int
+	value    float64 // Values[0]
+	widening float64
+	taken    bool // it is matched, or held for an outlier
+}
+
+func byAge(a, b *entry) int { return a.index - b.index }
+
+func (a *entry) conflicts(b *entry) bool { return a.avoids(b.Users) || b.avoids(a.Users) }
+
+type run struct {
+	*Rules
+	now     int64
+	index   index
+	builder builder
+	regions []int    // scratch space of matchAnchor
+	near    []*entry // scratch space for neighbors
+}
+
+// Run returns the matches that can be made at a time in Unix ms. Tickets and vacancies must be ordered oldest first.
+func Run(rules *Rules, now int64, tickets []*Ticket, vacancies []*Vacancy) (matches []Match) {
+	r := &run{Rules: rules, now: now, index: index{}}
+	entries, largest := make([]entry, len(tickets)), 1
+	for i, t := range tickets {
+		e := &entries[i]
+		*e = entry{Ticket: t, index: i, size: len(t.Users), value: t.Values[0], widening: r.widening(t.Since)}
+		if e.size > r.TeamSize {
+			continue
+		}
+		largest = max(largest, e.size)
+		for region := range t.Pings {
+			if r.reaches(e, region) {
+				r.index.add(e, region)
+			}
+		}
+	}
+	r.index.sort()
+	r.builder = newBuilder(rules, largest)
+	for i, v := range vacancies {
+		if m := r.fillVacancy(v); len(m.Tickets) > 0 {
+			m.Vacancy = i
+			matches = append(matches, m)
+		}
+	}
+	for i := range entries {
+		if e := &entries[i]; !e.taken && e.size <= r.TeamSize {
+			if m, ok := r.matchAnchor(e); ok {
+				matches = append(matches, m)
+			}
+		}
+	}
+	return matches
+}
+
+// widening returns how far the limits have widened since a time, from 0 to 1.
+func (r *run) widening(since int64) float64 {
+	return min(1, max(0, float64(r.now-since)/float64(r.WidenMs)))
+}
+
+// reaches reports whether a ticket accepts a region. It uses the ticket's own waiting time, so that nobody gets a bad
+// connection because another player has waited.
+func (r *run) reaches(e *entry, region int) bool { return e.Pings[region] <= r.Ping.At(e.widening) }
+
+// window returns the largest difference of the first value.
+func (r *Rules) window(widening float64) float64 {
+	if len(r.Near) == 0 {
+		return math.Inf(1)
+	}
+	return r.Near[0].At(widening)
+}
+
+// neighborPlayers is how many players of each party size are considered on each side of an anchor. It exceeds a full
+// match, to leave a choice of older tickets and of those that the other rules allow.
+func (r *Rules) neighborPlayers() int { return 2*r.Teams*r.TeamSize + 16 }
+
+// matchAnchor finds a match for a ticket, in the closest region that has one.
+func (r *run) matchAnchor(anchor *entry) (Match, bool) {
+	r.regions = r.regions[:0]
+	for region := range anchor.Pings {
+		if r.reaches(anchor, region) {
+			r.regions = append(r.regions, region)
+		}
+	}
+	slices.SortStableFunc(r.regions, func(a, b int) int { return cmp.Compare(anchor.Pings[a], anchor.Pings[b]) })
+	for _, region := range r.regions {
+		r.near = r.index.neighbors(r.near[:0], anchor, region, r.window(anchor.widening), r.neighborPlayers())
+		if chosen, teams := r.buildTeams(anchor); chosen != nil {
+			return takeTickets(chosen, teams, region), true
+		}
+	}
+	if r.Patient && r.starves(anchor) && len(r.regions) > 0 {
+		r.holdNeighbors(anchor, r.regions[0])
+	}
+	return Match{}, false
+}
+
+func players(tickets []*entry) (n int) {
+	for _, e := range tickets {
+		n += e.size
+	}
+	return n
+}
+
+// takeTickets removes tickets from the run, and returns them as a match, oldest first.
+func takeTickets(chosen []*entry, teams []int, region int) Match {
+	m := Match{Tickets: make([]int, len(chosen)), Teams: make([]int, len(chosen)), Region: region, Vacancy: -1}
+	for i, e := range chosen {
+		m.Tickets[i], e.taken = e.index, true
+	}
+	slices.Sort(m.Tickets)
+	for i, e := range chosen {
+		at, _ := slices.BinarySearch(m.Tickets, e.index)
+		m.Teams[at] = teams[i]
+	}
+	return m
+}

@@ -1,0 +1,45 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+type poolList struct {
+	_ struct{} `json:"-" additionalProperties:"true"`
+
+	Pools []string `json:"pools" nullable:"false" doc:"The names of the pools, in alphabetical order."`
+}
+
+func (a *API) addPoolRoutes() {
+	handle(a, huma.Operation{
+		OperationID: "list-pools", Method: http.MethodGet, Path: "/v1/pools", Tags: []string{"matchmaking"},
+		Summary: "List the matchmaking pools",
+	}, a.listPools)
+}
+
+// listPools can ask any shard, because all core nodes have the same pools.
+func (a *API) listPools(ctx context.Context, _ *struct{}) (poolList, error) {
+	down, err := a.askShard(ctx, 0, &link.Ask{What: &link.Ask_Pools{Pools: true}})
+	if err != nil {
+		return poolList{}, err
+	}
+	if down.GetAnswer().GetCode() == link.Code_BAD_REQUEST {
+		return poolList{}, Fail(wire.CodeNotReady, time.Second, "listing pools requires all core nodes to be upgraded")
+	}
+	if err := refusalOf(down); err != nil {
+		return poolList{}, err
+	}
+	var names []string
+	if json.Unmarshal([]byte(down.GetAnswer().GetJson()), &names) != nil {
+		return poolList{}, wrongAnswer()
+	}
+	return poolList{Pools: append([]string{}, names...)}, nil
+}
