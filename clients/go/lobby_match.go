@@ -33,7 +33,7 @@ func (c *Client) LeaveQueue(ctx context.Context, pool string) error {
 
 // NoMatch is the error for a ticket that ended without a match.
 type NoMatch struct {
-	Reason string // left, declined, expired, replaced or failed; "" if there is no ticket
+	Reason string // the Ticket.Reason, such as expired or offline; "" if there is no ticket
 }
 
 func (n *NoMatch) Error() string {
@@ -41,7 +41,8 @@ func (n *NoMatch) Error() string {
 }
 
 // Match waits for this user's ticket in a pool to be matched, joins the lobby, and returns it once all players have
-// joined. If a player does not join, it keeps waiting. The ticket outlives ctx: cancel it with LeaveQueue.
+// joined. If a player does not join, it keeps waiting. The ticket outlives ctx, but not the user's sessions:
+// cancel it with LeaveQueue.
 func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
 	told := make(latest[*Ticket], 1)
 	defer c.listen(func(p *wire.Push) {

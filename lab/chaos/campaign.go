@@ -92,6 +92,9 @@ func (c *campaign) arguments(p place) []string {
 	if c.scenario.push {
 		more = append(more, "--push")
 	}
+	if c.scenario.lobbies {
+		more = append(more, matchmakingFlags...)
+	}
 	return c.top.arguments(p, c.auditFile(p.name), append(more, c.opt.Serve...))
 }
 

@@ -20,7 +20,7 @@
 //	replace.go, failures.go                             all disks replaced in turn; servers that crash or do not start
 //	load.go, people.go, rooms.go, outbox.go, status.go  what uses the cluster
 //	talk.go, push.go                                    people in rooms that last; those who are sent pushes
-//	lobby.go, player.go                                 lobbies, and those who play in them
+//	lobby.go, player.go, tickets.go                     lobbies, those who play in them, and matchmaking
 //	writers.go, balancer.go, observe.go                 the process that sends; clients' way in; bare sockets
 //	history.go, judgement.go                            what is recorded, and handed to the files check_*
 //	promise.go, exact.go, waits.go, measure.go          times, and what servers use

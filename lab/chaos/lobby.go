@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -36,6 +37,7 @@ func (c *campaign) venues() int {
 type games struct {
 	l       *load
 	b       *seatBook
+	tickets *ticketBook
 	venues  []*venue
 	lobbies []string
 }
@@ -45,7 +47,7 @@ func (c *campaign) play(work, ctx context.Context) (judge func() []verdict) {
 	if c.venues() == 0 {
 		return func() []verdict { return nil }
 	}
-	g := &games{l: c.load, b: newSeatBook()}
+	g := &games{l: c.load, b: newSeatBook(), tickets: newTicketBook()}
 	c.games = g
 	ctx, cancel := context.WithCancel(ctx)
 	var playing, timing, looking sync.WaitGroup
@@ -53,6 +55,9 @@ func (c *campaign) play(work, ctx context.Context) (judge func() []verdict) {
 		for _, p := range g.open(ctx, i).players {
 			playing.Go(func() { p.live(work, ctx) })
 		}
+	}
+	for kind := range ticketRounds {
+		playing.Go(func() { g.playRounds(work, ctx, kind) })
 	}
 	for i := range timersAtOnce {
 		timing.Go(func() { g.runTimers(work, ctx, i) })
@@ -73,7 +78,7 @@ func (c *campaign) play(work, ctx context.Context) (judge func() []verdict) {
 		cancel()
 		looking.Wait()
 		linear := linearSeats(g.b.ops, lobbySeats, staleReads, c.picture("lobby"))
-		return append(g.b.verdicts(c.faults, c.top.fronts()), linear)
+		return slices.Concat(g.b.verdicts(c.faults, c.top.fronts()), []verdict{linear}, g.tickets.verdicts(c.faults))
 	}
 }
 
@@ -198,6 +203,9 @@ func (p *player) catchUp(ctx context.Context, s *wire.RoomState) {
 
 // stands compares where the player was told that it sits with what the lobbies say, and with its own list.
 func (p *player) stands(ctx context.Context, seated []string) {
+	if p.client == nil { // the campaign was interrupted before the player connected
+		return
+	}
 	var want, own []string
 	if p.look(); p.lobby != nil {
 		want = []string{p.lobby.ID()}

@@ -1,0 +1,97 @@
+package chaos
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// ticketBook checks what the rounds of matchmaking have observed.
+type ticketBook struct {
+	mu             sync.Mutex
+	party, request verdict
+	absences       []playerAbsence
+}
+
+// The values of Ticket.paused.
+const (
+	causePlaying      = "playing"
+	causeDisconnected = "disconnected"
+)
+
+// absenceKnown is how long a queue may take to learn of an absence if there is no fault.
+const absenceKnown = 5 * time.Second
+
+// playerAbsence is a time in which a waiting player could not play, although there were enough players for a match.
+type playerAbsence struct {
+	user, cause string
+	from, to    time.Duration
+	confirmed   bool   // the ticket was paused or had ended before the last player queued
+	room        string // the match, if there was one
+}
+
+func newTicketBook() *ticketBook {
+	return &ticketBook{
+		party:   verdict{Checker: "tickets follow parties", Of: "party changes"},
+		request: verdict{Checker: "tickets follow requests", Of: "repeated requests"},
+	}
+}
+
+// checkParty takes a ticket that has had time to follow a change of its party. It is nil if it has ended.
+func (b *ticketBook) checkParty(t *wire.Ticket, members []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.party.Examined++; t != nil && !slices.Equal(t.Users, members) {
+		b.party.fail("ticket %d has the users %v, but its party %s has %v", t.Id, t.Users, t.Party, members)
+	}
+}
+
+// checkRequest takes two tickets whose latest requests fit each other, and that have had time to be matched. If a fault
+// has ended one of them, there is nothing to examine.
+func (b *ticketBook) checkRequest(party, rival *wire.Ticket) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if party == nil || rival == nil {
+		return
+	}
+	if b.request.Examined++; party.State != "matched" {
+		b.request.fail("ticket %d of %v was not matched with ticket %d, which fits its latest request",
+			party.Id, party.Users, rival.Id)
+	}
+}
+
+func (b *ticketBook) noteAbsence(a playerAbsence) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.absences = append(b.absences, a)
+}
+
+// excusedBy reports whether a fault can have kept an absence from the queue. A confirmed disconnect can still be undone
+// by a frozen or isolated node that announces a session whose end it has missed.
+func (a playerAbsence) excusedBy(f faultSpan) bool {
+	hidesSessions := f.Fault == pauseEdge || f.Fault == pauseCore || f.Fault == partition
+	return f.From <= a.to && a.from <= f.Whole+aftermath &&
+		(!a.confirmed || a.cause == causeDisconnected && hidesSessions)
+}
+
+func (b *ticketBook) verdicts(faults []faultSpan) []verdict {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	playing := verdict{Checker: "no match while playing", Of: "games"}
+	gone := verdict{Checker: "no match while gone", Of: "disconnects and sign-outs"}
+	for _, a := range b.absences {
+		if slices.ContainsFunc(faults, a.excusedBy) {
+			continue
+		}
+		v := &gone
+		if a.cause == causePlaying {
+			v = &playing
+		}
+		if v.Examined++; a.room != "" {
+			v.fail("%v: %s was matched in %s after being %s for %v", a.to, a.user, a.room, a.cause, a.to-a.from)
+		}
+	}
+	return []verdict{b.party.done(), b.request.done(), playing.done(), gone.done()}
+}
