@@ -22,8 +22,8 @@ func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
 	counter(lobby.RejectedBusy, "lobby_busy", "Joins rejected because too many were waiting for one lobby.", nil)
 	for i, change := range stats.TicketChanges() {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
-			Name: "muster_tickets_total", Help: "Matchmaking tickets that were queued, matched or ended, with the " +
-				"reason.",
+			Name: "muster_tickets_total", Help: "Matchmaking tickets that were queued, updated, matched or ended, " +
+				"with the reason.",
 			ConstLabels: prometheus.Labels{"change": change},
 		}, func() float64 { return float64(stats.Tickets[i].Load()) }))
 	}
