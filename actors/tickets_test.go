@@ -1,6 +1,7 @@
 package actors
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -38,6 +39,12 @@ func inQueue(t *testing.T, invisible bool, f func(e *testEdge, c *cluster, d *di
 	})
 }
 
+// countTickets reads the metric. Unlike lobby.mine, that does not make a seats actor review its tickets.
+func countTickets(c *cluster, change string) uint64 {
+	stats := &c.node.stats
+	return stats.Tickets[slices.Index(stats.TicketChanges(), change)].Load()
+}
+
 func TestTicketFollowsTheSessions(t *testing.T) {
 	inQueue(t, false, func(e *testEdge, _ *cluster, _ *disk, want func(string)) {
 		e.attach("ann", "phone", 2)
@@ -63,7 +70,7 @@ func TestTicketEndsWithTheLastSession(t *testing.T) {
 		"erase":    {What: &link.Act_Erase{Erase: true}},
 	} {
 		t.Run(how, func(t *testing.T) {
-			inQueue(t, false, func(e *testEdge, _ *cluster, _ *disk, want func(string)) {
+			inQueue(t, false, func(e *testEdge, c *cluster, _ *disk, want func(string)) {
 				if act == nil {
 					e.detach("ann", "ann", 1, link.Cause_BYE)
 				} else {
@@ -73,9 +80,8 @@ func TestTicketEndsWithTheLastSession(t *testing.T) {
 				e.attach("bob", "bob", 2)
 				e.replied(e.orders("bob", "duel", `"queue.join":{"pool":"duel"}`))
 				pass(500 * time.Millisecond)
-				got := e.replied(e.orders("bob", "duel", `"queue.join":{"pool":"duel"}`))
-				if got.GetQueueJoin().Room != "" {
-					t.Errorf("Bob has %v", got)
+				if countTickets(c, "matched") > 0 {
+					t.Error("Bob was matched with Ann")
 				}
 				want("none")
 			})
@@ -97,7 +103,7 @@ func TestTicketFollowsTheSessionsAcrossAFailover(t *testing.T) {
 			pass(time.Second)
 			d.open(shardOf("ann"))
 			pass(10 * time.Second)
-			if n := c.node.stats.Tickets[len(c.node.stats.Tickets)-1].Load(); n == 0 {
+			if countTickets(c, "updated") == 0 {
 				t.Error("the ticket was not paused")
 			}
 			want("waitingdisconnected")

@@ -19,7 +19,7 @@
 //	listing.go   how a lobby is found: the list, joinable members and quick-join
 //	code.go      lobby codes, and the actor that owns one
 //	group.go     seats in an exclusive group
-//	party.go     a lobby whose members join another one together
+//	party.go     a lobby whose members join another one, or a queue, together
 //	match.go     a lobby that a matchmaking queue has created
 //	backfill.go  more players for such a lobby, from the same queue
 //	server.go    the game server

@@ -176,3 +176,30 @@ func TestLaunchDescribesTheMatch(t *testing.T) {
 		t.Errorf("the game server reads %v", got)
 	}
 }
+
+func TestMissingPlayerIsReplaced(t *testing.T) {
+	for how, dropOut := range map[string]func(w *world, room string){
+		"leaves":      func(w *world, room string) { w.want(t, core.OK, "bob", room, quit) },
+		"never ready": func(w *world, _ string) { w.pass(20 * time.Second) },
+	} {
+		w := pool("team=red team=blue backfill=on ready_ms=20000")
+		room := w.joinMatch(t, "ann", "bob")
+		team := w.ticket("bob").Type
+		w.want(t, core.OK, "ann", room, getReady)
+		dropOut(w, room)
+		w.pass(time.Minute)
+		w.wantPhase(t, room, wire.PhaseOpen)
+
+		w.joinMatch(t, "idle")
+		w.pass(20 * time.Second)
+		if got := w.joinMatch(t, "cid"); got != room || w.ticket("cid").Type != team {
+			t.Fatalf("Bob %s, and Cid has %v instead of his seat in %s", how, w.ticket("cid"), room)
+		}
+		w.want(t, core.OK, "cid", room, getReady)
+		w.wantPhase(t, room, wire.PhaseCountdown)
+		players := w.want(t, core.OK, "", room, `{"room.get":{}}`).GetRoomGet().Match.Players
+		if len(players) != 2 || players[1].User != "cid" || players[1].Ticket != w.ticket("cid").Id {
+			t.Errorf("Bob %s, and the match lists %v", how, players)
+		}
+	}
+}
