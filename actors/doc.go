@@ -11,6 +11,7 @@
 //	lobby           lobbyhost           lobbies and their codes
 //	directory       directoryhost       lobby lists and quick-joins
 //	match           matchhost           matchmaking
+//	erasure         erasurehost         tombstones, and the sweep for the rows of erased users
 //
 // A host imports the hosts that it builds on, and those reach it only through their hooks. The tests and simulators in
 // this directory drive whole nodes through their links.

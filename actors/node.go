@@ -11,6 +11,7 @@ import (
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/directoryhost"
+	"muster/actors/internal/erasurehost"
 	"muster/actors/internal/lobbyhost"
 	"muster/actors/internal/matchhost"
 	"muster/actors/internal/notifyhost"
@@ -103,9 +104,11 @@ func New(cfg Config) (_ *Node, err error) {
 	matchConfig := &matchhost.Config{Pools: cfg.Pools, HasEvents: chatConfig.HasEvents, Stats: &stats.TicketStats,
 		GroupViolations: &stats.Lobbies[lobby.BrokenGroup]}
 
+	erasureConfig := &erasurehost.Config{Push: cfg.Push, Upgraded: n.upgraded}
+
 	// Hooks run in the order of registration.
 	n.Node, err = shard.NewNode(cfg.Config, func(s *shard.Shard) {
-		users := presencehost.New(s, userConfig)
+		users := presencehost.New(s, userConfig, erasurehost.New(s, erasureConfig))
 		rooms := occupancyhost.New(s, roomConfig, users)
 		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms,
 			Chat:      chathost.New(s, chatConfig, rooms),

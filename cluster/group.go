@@ -28,6 +28,7 @@ type group struct {
 	applying  bool   // rows are being written
 	trims     bool   // the next turn truncates the log, even if it applies nothing
 	dropped   uint64 // the last entry that a leader has dropped from its log
+	expired   uint64 // see Host.ExpireLogs
 	answered  bool   // a heartbeat was, since the last Ready: see tellsCommit
 
 	lead       uint64          // replica, as told last

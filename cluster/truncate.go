@@ -1,7 +1,10 @@
 package cluster
 
 import (
+	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/tracker"
@@ -15,7 +18,7 @@ const maxLogs = 128
 
 // truncation picks what of the log may go and says so in the state; 0: nothing.
 func (g *group) truncation(s *persistence.State) uint64 {
-	to := max(g.overBound(s), g.spent(s))
+	to := max(g.overBound(s), g.spent(s), g.overdue())
 	if to <= s.Truncated || to > g.state.Applied {
 		return 0
 	}
@@ -49,7 +52,48 @@ func (g *group) spent(s *persistence.State) uint64 {
 // hasLeftovers reports whether a large part of the log can be dropped. Logs are truncated when entries are applied, so
 // a group that has become idle would otherwise keep the end of its last burst.
 func (g *group) hasLeftovers() bool {
-	return g.log.bytes > g.host.cfg.LogBytes/spentPart && g.spent(&g.state) > g.state.Truncated
+	return g.log.bytes > g.host.cfg.LogBytes/spentPart && g.spent(&g.state) > g.state.Truncated ||
+		g.overdue() > g.state.Truncated
+}
+
+// overdue returns the last entry that ExpireLogs lets go now, or 0. A leader waits for its live followers. The others
+// will need a snapshot.
+func (g *group) overdue() uint64 {
+	switch {
+	case g.expired <= g.state.Truncated:
+		return 0
+	case g.leading:
+		return min(g.expired, g.needed(g.state.Truncated))
+	}
+	return g.expired
+}
+
+// ExpireLogs has every replica drop the entries that it has applied so far, however few they are. An idle group would
+// otherwise keep them for good, with data that has since been deleted from its rows.
+func (h *Host) ExpireLogs() {
+	for _, g := range h.order {
+		g.expired = g.state.Applied
+	}
+}
+
+// HasExpiredLogs reports whether a replica still has entries that ExpireLogs has let go.
+func (h *Host) HasExpiredLogs() bool {
+	return slices.ContainsFunc(h.order, func(g *group) bool { return g.state.Truncated < g.expired })
+}
+
+// DropLogs deletes all applied entries from this node's logs, and waits for that.
+func (e *Engine) DropLogs(ctx context.Context) error {
+	e.AwaitApplied()
+	err := e.ask(func() error { e.host.ExpireLogs(); return nil })
+	for left := true; err == nil && left; {
+		select {
+		case <-time.After(e.cfg.Tick):
+			err = e.ask(func() error { left = e.host.HasExpiredLogs(); return nil })
+		case <-ctx.Done():
+			err = ctx.Err()
+		}
+	}
+	return err
 }
 
 // overBound is the last entry that goes because the log is near its bound; 0: none.

@@ -13,6 +13,7 @@
 //	token.go, secrets.go, reread.go                     keys, and those that change meanwhile
 //	operator.go, cluster.go, replicas.go, backup.go     calls of the HTTP API that concern no app
 //	usage.go, usage                                     disk usage by node, shard, app and room
+//	purge.go                                            removing erased and deleted data from all disks
 //	stopcheck.go                                        whether it is safe to stop a node
 //	metrics.go, counters.go, audit.go                   what it tells of itself
 //	durable, members                                    the store below the actors, and the other nodes

@@ -147,6 +147,9 @@ func registerStorage(r prometheus.Registerer, d *durable.Node) {
 		func() float64 { return float64(d.Store.Scrubbed().Bytes) })
 	gauge("store_scrub_completed_timestamp_seconds", "When the last full scrub ended, in Unix seconds, or 0.",
 		func() float64 { return float64(max(0, d.Store.Scrubbed().Completed.Unix())) })
+	gauge("store_purged_timestamp_seconds", "Data that was deleted before this time, in Unix seconds, is gone from "+
+		"this node's files.",
+		func() float64 { return float64(max(0, d.Store.Purged().Unix())) })
 	gauge("store_damaged_files", "Files in the data directory that are known to be damaged.",
 		func() float64 { return float64(d.Store.Scrubbed().Damaged) })
 	counter("raft_failovers_total", "Shards that this node took over because their leader had stopped or was "+

@@ -41,6 +41,7 @@ func (n *Node) OperatorCalls(a *api.API) {
 	registerStopCheck(a, n)
 	n.ghostsCall(a)
 	n.addUsageRoute(a)
+	addPurgeRoute(a, n)
 }
 
 const (

@@ -17,6 +17,7 @@
 //	synced     the number of the next write after the last synced one (see below)
 //	staged/    received snapshots that are not part of the store; emptied by Open
 //	scrub      how far the scrub has come, and the damaged tables it knows of
+//	purged     when the last complete purge began
 //	ballast    space to come back from a full disk with
 //
 // # Files
@@ -38,6 +39,7 @@
 //	maintain.go, scrub.go        background work; the verification of all checksums
 //	garbage.go, reclaim.go       how much space deleted data takes; compactions that free it
 //	reclaim_plan.go              which compactions are worth their cost
+//	purge.go                     removing every trace of deleted data from the files
 //	guarded_fs.go, waiting_fs.go the file system: errors that end the store, and those that pass
 //	usage.go                     sizes of shards and ranges of rows
 //	digest.go                    to compare replicas

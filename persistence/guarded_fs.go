@@ -3,6 +3,7 @@ package persistence
 import (
 	"errors"
 	"io/fs"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -49,10 +50,19 @@ func (w guardedFS) file(f vfs.File, err error, doing string) (vfs.File, error) {
 
 func (w guardedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	f, err := w.FS.Create(name, category)
+	if err == nil && strings.HasPrefix(w.PathBase(name), "MANIFEST-") {
+		// When Pebble replaces its manifest, it syncs the directory only after it has created the marker that names
+		// the new one. A power loss in between could keep the marker and lose the manifest.
+		err = syncDir(w.FS, w.PathDir(name))
+	}
 	return w.file(f, err, "creating a file")
 }
 
 func (w guardedFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if w.s.purging.Load() { // a reused log keeps its old content until that is overwritten
+		_ = w.FS.Remove(oldname) // or else the purge does
+		return w.Create(newname, category)
+	}
 	f, err := w.FS.ReuseForWrite(oldname, newname, category)
 	if errors.Is(err, fs.ErrNotExist) { // see reclaimer.releaseLogs
 		return w.Create(newname, category)

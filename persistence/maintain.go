@@ -13,19 +13,25 @@ import (
 type maintenance struct {
 	reclaimer reclaimer
 	scrubber  scrubber
+	purger    purger
 	stop      context.CancelFunc
 	running   sync.WaitGroup
 }
 
-// Maintain starts to reclaim the space of deleted data and to scrub the tables, in the background until Close. Call
-// it at most once.
-func (s *Store) Maintain() {
+// Maintain starts to reclaim the space of deleted data, to purge it and to scrub the tables, in the background until
+// Close. Each purge first calls dropLogs, which must truncate the Raft logs. Call Maintain at most once.
+func (s *Store) Maintain(dropLogs func(context.Context) error) {
 	ctx, stop := context.WithCancel(context.Background())
 	m := &maintenance{scrubber: scrubber{s: s}, stop: stop}
 	m.reclaimer = reclaimer{s: s, damaged: m.scrubber.damaged, written: make(signal, 1), found: make(signal, 1)}
+	m.purger = purger{s: s, dropLogs: dropLogs, damaged: m.scrubber.damaged, requests: make(chan chan error)}
+	m.purger.stopped = ctx.Done()
 	m.scrubber.load()
+	m.purger.load()
 	s.maintenance.Store(m)
-	loops := []func(context.Context) error{m.reclaimer.measureLoop, m.reclaimer.compactLoop, m.scrubber.loop}
+	loops := []func(context.Context) error{
+		m.reclaimer.measureLoop, m.reclaimer.compactLoop, m.scrubber.loop, m.purger.loop,
+	}
 	for _, loop := range loops {
 		m.running.Go(func() { s.runLoop(ctx, loop) })
 	}

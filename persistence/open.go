@@ -307,7 +307,9 @@ func (s *Store) pebbleOptions() *pebble.Options {
 		CacheSize:    s.o.Cache + 2*int64(s.o.Memtable),
 		MemTableSize: uint64(s.o.Memtable),
 		MaxOpenFiles: s.o.Files,
-		Logger:       pebbleLogger{s},
+		// Pebble then replaces its manifest whenever that has more edits than tables, which a purge relies on.
+		MaxManifestFileSize: 1,
+		Logger:              pebbleLogger{s},
 		EventListener: &pebble.EventListener{
 			BackgroundError: s.backgroundError,
 			DataCorruption:  s.foundDamage,

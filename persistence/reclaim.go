@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -210,26 +211,46 @@ func (r *reclaimer) releaseLogs(ctx context.Context) error {
 	}
 	r.staleLogs = false
 	for range 2 { // the first flush switches to a reused log, and the second to a new one
-		names, err := r.s.list(pebbleDir)
-		if err != nil {
+		if err := r.s.replaceLogs(ctx); err != nil {
 			return err
 		}
-		flushed, err := r.s.db.AsyncFlush()
-		if err != nil {
+	}
+	return nil
+}
+
+// replaceLogs flushes the memtable, and deletes all write-ahead logs but the one that this starts.
+func (s *Store) replaceLogs(ctx context.Context) error {
+	names, err := s.list(pebbleDir)
+	if err != nil {
+		return err
+	}
+	if err := s.flush(ctx); err != nil { // so every log that existed before is obsolete
+		return err
+	}
+	return s.removeFiles(slices.DeleteFunc(names, func(name string) bool {
+		_, err := strconv.Atoi(strings.TrimSuffix(name, ".log"))
+		return err != nil
+	}))
+}
+
+func (s *Store) flush(ctx context.Context) error {
+	flushed, err := s.db.AsyncFlush()
+	if err != nil {
+		return err
+	}
+	select {
+	case <-flushed:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// removeFiles deletes obsolete files of Pebble, which may be deleting them too.
+func (s *Store) removeFiles(names []string) error {
+	for _, name := range names {
+		if err := s.fs.Remove(s.path(pebbleDir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
-		}
-		select {
-		case <-flushed: // so every log that existed before is obsolete
-		case <-ctx.Done():
-			return nil
-		}
-		for _, name := range names {
-			if _, err := strconv.Atoi(strings.TrimSuffix(name, ".log")); err != nil {
-				continue
-			}
-			if err := r.s.fs.Remove(r.s.path(pebbleDir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return err
-			}
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package persistence
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -57,7 +58,7 @@ func (h *history) open() {
 	s, err := Open("data", small(h.disk))
 	h.must(err)
 	h.Store = s
-	s.Maintain()
+	s.Maintain(func(context.Context) error { return nil })
 }
 
 func (h *history) write(us ...Update) { h.must(h.Write(us, true)) }

@@ -76,8 +76,8 @@ func (c *scrubber) update(change func(p *scrubProgress)) scrubProgress {
 }
 
 // tables returns the numbers of the table files in use, in ascending order.
-func (c *scrubber) tables() (numbers []uint64) {
-	levels, _ := c.s.db.SSTables() // fails only with options
+func (s *Store) tables() (numbers []uint64) {
+	levels, _ := s.db.SSTables() // fails only with options
 	for _, t := range slices.Concat(levels...) {
 		numbers = append(numbers, uint64(t.BackingSSTNum))
 	}
@@ -93,7 +93,7 @@ func (c *scrubber) damaged() []uint64 {
 	if len(known) == 0 {
 		return nil
 	}
-	inUse := c.tables()
+	inUse := c.s.tables()
 	return slices.DeleteFunc(known, func(n uint64) bool { return !slices.Contains(inUse, n) })
 }
 
@@ -124,7 +124,7 @@ func (c *scrubber) loop(ctx context.Context) error {
 
 // pass resumes the current pass, or runs a new one.
 func (c *scrubber) pass(ctx context.Context) {
-	tables := c.tables()
+	tables := c.s.tables()
 	p := c.update(func(p *scrubProgress) {
 		if p.End == 0 {
 			p.Next, p.End, p.Begun = 0, slices.Max(append(tables, 0))+1, time.Now()
@@ -158,7 +158,7 @@ func (c *scrubber) verify(ctx context.Context, table uint64) {
 		c.update(func(p *scrubProgress) {
 			p.Damaged = slices.DeleteFunc(p.Damaged, func(n uint64) bool { return n == table })
 		})
-	case errors.Is(err, fs.ErrNotExist) && !slices.Contains(c.tables(), table): // compacted meanwhile
+	case errors.Is(err, fs.ErrNotExist) && !slices.Contains(c.s.tables(), table): // compacted meanwhile
 	default:
 		c.s.log.Error("the scrub found a damaged file; replace this node or restore a backup",
 			"code", string(ErrCorrupt), "file", path, "error", oneLine(err.Error()))

@@ -20,7 +20,7 @@ func (h *history) addRooms(n int) (largest string) {
 		h.settle()
 	}
 	files := tree(h.t, h.disk, "data")
-	for _, number := range h.maintenance.Load().scrubber.tables() {
+	for _, number := range h.tables() {
 		if path := "data/pebble/" + tableName(number); len(files[path]) > len(files[largest]) {
 			largest = path
 		}

@@ -55,6 +55,7 @@ type Store struct {
 	failure atomic.Pointer[Error]
 	stuck   atomic.Bool // a failure left Pebble in the middle of something: it cannot be closed
 	closing atomic.Bool
+	purging atomic.Bool
 
 	mu   sync.Mutex // one Write at a time; guards mark
 	mark syncMark

@@ -1,7 +1,10 @@
 package chat
 
 import (
+	"cmp"
 	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
@@ -10,14 +13,22 @@ import (
 	"muster/clients/wire"
 )
 
-// erasuresPerStep is the number of entries that one step anonymizes. While more are left, the message is redelivered.
-const erasuresPerStep = 500
+// The bounds of one step: the entries that it rewrites, and those that it searches. While more are left, the message is
+// redelivered.
+const (
+	erasuresPerStep = 500
+	searchesPerStep = 2000
+)
 
 // eraseUser removes a user from the room and their ID from its log. Their messages stay without an author, unless
-// bodies is set.
+// bodies is set. Their row holds the progress until all is done.
 func (s *Step) eraseUser(user string, bodies bool) {
 	m := s.Member(user)
-	s.removeAnonymously(user, m)
+	s.removeAnonymously(user, m, bodies)
+	searchFrom := func(offset uint64) { m.EraseFrom = uint64(core.Earlier(int64(m.EraseFrom), int64(offset))) }
+	if searchFrom(m.LastNamed); bodies && m.Number != 0 && m.LastNamed != 0 {
+		searchFrom(1) // a member can react to messages from before they joined
+	}
 	budget := erasuresPerStep
 	walkChain(s.Rows, &m.LastNamed, &budget, func(e *schema.Entry) (previous uint64) {
 		i := IndexOfUser(e.Message.Members, user)
@@ -25,13 +36,14 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		e.Message.Members = slices.Delete(e.Message.Members, i, i+1)
 		e.PreviousNamed = slices.Delete(e.PreviousNamed, i, i+1)
 		if e.Message.Erased = s.room.IsLobby(); e.Message.From == user {
-			e.Message.From = ""
+			removeAuthor(e.Message)
 		}
 		s.Write(schema.EntryRow(m.LastNamed), e)
+		searchFrom(previous)
 		return previous
 	})
 	walkChain(s.Rows, &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
-		e.Message.From, e.Message.ClientId = "", ""
+		removeAuthor(e.Message)
 		if dropPrivateContent(s, e); e.OnlyFor != "" {
 			blankHiddenEntry(s, e)
 		} else if bodies {
@@ -42,8 +54,11 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		}
 		return e.Previous
 	})
+	if m.LastEntry == 0 && m.LastNamed == 0 && m.EraseFrom != 0 {
+		searchLog(s, user, m, bodies, budget)
+	}
 	s.WriteHead()
-	if m.LastEntry != 0 || m.LastNamed != 0 {
+	if m.LastEntry != 0 || m.LastNamed != 0 || m.EraseFrom != 0 {
 		s.Out.Redeliver, s.Out.Unfinished = true, true
 		s.Write(schema.MemberRow(user), m)
 	} else {
@@ -51,8 +66,66 @@ func (s *Step) eraseUser(user string, bodies bool) {
 	}
 }
 
+// removeAuthor replaces an entry's author with a mark. An entry that has nothing else left stays a placeholder.
+func removeAuthor(m *wire.RoomMessage) {
+	hadAuthor := m.From != ""
+	m.From, m.ClientId = "", ""
+	m.FromErased = hadAuthor && proto.Size(m) > proto.Size(schema.Placeholder(m))
+}
+
+// searchLog removes a user from the entries that no chain leads to: mentions of them, and with bodies their reactions.
+// It continues at m.EraseFrom, which is 0 afterwards if it has reached the end of the log.
+func searchLog(s *Step, user string, m *schema.Member, bodies bool, budget int) {
+	written := map[uint64]*schema.Entry{} // Rows does not show these yet
+	for _, p := range s.Out.Writes {
+		if e, ok := p.Value.(*schema.Entry); ok {
+			written[p.Offset] = e
+		}
+	}
+	from, searches := max(m.EraseFrom, s.head.First), searchesPerStep
+	for at, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(s.head.Offset)) {
+		if budget <= 0 || searches <= 0 {
+			m.EraseFrom = at.Offset
+			return
+		}
+		e = cmp.Or(written[at.Offset], e)
+		size, cost := e.Size(), 1+history.Weight(e.Message)/512
+		changed := bodies && removeReactions(s, e, m.Number)
+		if i := slices.Index(e.Message.Mentions, user); i >= 0 {
+			e.Message.Mentions, changed = slices.Delete(e.Message.Mentions, i, i+1), true
+		}
+		if searches -= cost; changed {
+			s.head.Bytes, budget = s.head.Bytes-min(s.head.Bytes, size)+e.Size(), budget-cost
+			s.Write(at, e)
+		}
+	}
+	m.EraseFrom = 0
+}
+
+// removeReactions takes back a member's reactions to a message, and reports whether there were any.
+func removeReactions(s *Step, e *schema.Entry, member uint32) bool {
+	if member == 0 || len(e.Message.Reactions) == 0 {
+		return false
+	}
+	at := schema.ReactionsRow(e.Message.Offset, member)
+	keys := core.Read[schema.ReactionKeys](s.Rows, at).Keys
+	for _, key := range keys {
+		undo := &wire.React{Key: key, End: true}
+		e.Message.Reactions = countReaction(e.Message.Reactions, undo)
+		for _, view := range e.Views {
+			if view.Reactions != nil {
+				view.Reactions.Counts = countReaction(view.Reactions.Counts, undo)
+			}
+		}
+	}
+	if len(keys) > 0 {
+		s.Write(at, nil)
+	}
+	return len(keys) > 0
+}
+
 // removeAnonymously ends a membership. The published entry names the user, but the stored one does not.
-func (s *Step) removeAnonymously(user string, m *schema.Member) {
+func (s *Step) removeAnonymously(user string, m *schema.Member, bodies bool) {
 	if peer := s.Member(m.Peer); peer.Peer != "" {
 		peer.Peer, peer.Blocks = "", false
 		s.Write(schema.MemberRow(m.Peer), peer)
@@ -70,6 +143,9 @@ func (s *Step) removeAnonymously(user string, m *schema.Member) {
 	stored := &wire.RoomMessage{Members: slices.Clone(changes), Lobby: status, Erased: s.room.IsLobby()}
 	if i := IndexOfUser(changes, user); i >= 0 {
 		stored.Members, s.previousNamed = slices.Delete(stored.Members, i, i+1), slices.Delete(s.previousNamed, i, i+1)
+		if changes[i].Erased = "user"; bodies {
+			changes[i].Erased = "messages"
+		}
 	}
 	s.appendEntry(stored, &schema.Member{})
 	published := schema.Placeholder(stored)

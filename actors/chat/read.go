@@ -111,5 +111,6 @@ func previewOf(m *wire.RoomMessage) *wire.RoomMessage {
 	}
 	return &wire.RoomMessage{
 		Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Count: m.Count, Preview: m.Preview, Deleted: m.Deleted,
+		FromErased: m.FromErased,
 	}
 }

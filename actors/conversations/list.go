@@ -22,6 +22,8 @@ var Lists = &kernel.Kind{
 type Env struct {
 	// Blocks reports whether the list's user has blocked another user. If it is nil, they have blocked nobody.
 	Blocks func(other string) bool
+	// ErasedAt is when the user was erased, in Unix ms, if that was recently. Otherwise it is 0.
+	ErasedAt int64
 }
 
 // Effects is a list's Output.Effects.
@@ -88,6 +90,8 @@ func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel
 			func(*kernel.DedupeRecord) kernel.Reply { return kernel.Reply{} })
 	case in.Timer:
 		out.Reply = withSchedule(now, rows, &out, (*schedule).sendDue)
+	case m.GetFailed() != nil && int64(m.GetFailed().Message.Send.Due) < kernel.EnvOf[Env](in).ErasedAt:
+		// The message was on its way back when its author was erased.
 	case m.GetFailed() != nil:
 		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
 	case membership:

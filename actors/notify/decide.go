@@ -15,6 +15,9 @@ type Reach struct {
 	Devices     []wire.PushDevice
 	Outbox      *Unread // the outbox entries that no device has acknowledged
 	Reading     bool    // a connected device receives the outbox
+	// Erased reports whether the author of a message from a time, in Unix ms, has been erased since, and whether the
+	// message was too. If it is nil, nobody has been erased.
+	Erased func(author string, at int64) (erased, message bool)
 	// Conversation returns the user's settings for a room, or nil if it is not in their conversation list.
 	Conversation func(room string) *wire.ConversationSettings
 	// Blocks reports whether the user has blocked another user. If it is nil, they have blocked nobody.
@@ -72,6 +75,21 @@ func (n *Note) pending() *Teaser {
 		}
 	}
 	return nil
+}
+
+// withoutErased returns what a push may show of a message, or nil if it was erased with its author. It modifies t.
+func (r *Reach) withoutErased(t *Teaser) *Teaser {
+	if t == nil || r.Erased == nil {
+		return t
+	}
+	erased, message := r.Erased(t.From, t.At)
+	if message {
+		return nil
+	}
+	if erased {
+		t.From, t.ClientId = "", ""
+	}
+	return t
 }
 
 // clearPending marks all reported messages as decided. It drops their authors and previews, which are no longer needed.

@@ -116,7 +116,9 @@ func (s *step) reconsiderAll() {
 // handleReport updates one note. The timer for the other notes stays.
 func (s *step) handleReport(about string, report *Unread) {
 	s.next = s.head.Alarm
-	if n := new(Note); s.rows.Get(NoteRow(about), n) || report.GetLast() != nil {
+	// A report that was on its way when the user left the room, or was erased, must not create rows.
+	listed := func() bool { return about == wire.OutboxKey || s.reach.Conversation(about) != nil }
+	if n := new(Note); s.rows.Get(NoteRow(about), n) || report.GetLast() != nil && listed() {
 		s.updateNote(about, n, report)
 	}
 }
@@ -127,6 +129,7 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 	if report != nil {
 		s.applyReport(about, n, proto.CloneOf(report))
 	}
+	n.Unread.Last, n.Unread.Urgent = s.reach.withoutErased(n.Unread.Last), s.reach.withoutErased(n.Unread.Urgent)
 	var settings *wire.ConversationSettings
 	if about != wire.OutboxKey && n.pending() != nil {
 		if settings = s.reach.Conversation(about); settings == nil { // the room closed, or the user has left it since

@@ -179,7 +179,10 @@ func (o *outbox) learn(r SenderSet, entry uint64) {
 
 // restored puts in order what has come in any.
 func (o *outbox) restored(records []Record) {
-	slices.SortFunc(o.entries, func(a, b heldEntry) int { return cmp.Compare(a.offset, b.offset) })
+	slices.SortStableFunc(o.entries, func(a, b heldEntry) int { return cmp.Compare(a.offset, b.offset) })
+	slices.Reverse(o.entries) // an entry that is being anonymized occurs twice, and the later record counts
+	o.entries = slices.CompactFunc(o.entries, func(a, b heldEntry) bool { return a.offset == b.offset })
+	slices.Reverse(o.entries)
 	slices.SortFunc(o.devices, func(a, b device) int { return strings.Compare(a.id, b.id) })
 	for i := range o.devices {
 		if d := &o.devices[i]; d.start.Epoch == o.epoch {

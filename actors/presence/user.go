@@ -155,6 +155,8 @@ func (u *User) apply(now int64, in Input, out *Output) {
 		out.Reply = u.purge(&in, out)
 	case Erase:
 		out.Reply = u.erase(now, &in, out)
+	case ForgetSender:
+		u.forgetSender(&in, out)
 	case Command:
 		out.Reply = u.command(now, &in, out)
 	default:

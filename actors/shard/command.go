@@ -24,6 +24,8 @@ func (s *Shard) routeCommand(m *link.Up, act *link.Act, now time.Time) {
 	if !valid || k == nil || !s.Holds(key, k.placement) {
 		s.Stats.Malformed.Add(1)
 		s.Reject(m, link.Code_BAD_REQUEST, "no such command or room in this shard")
+	} else if s.Forgotten(core.Key{App: act.App, User: act.User}, step.In.ClientID) {
+		s.Reject(m, link.Code(core.IDExpired), IDForgotten)
 	} else if code, why := k.admit(key, &step.In); code != link.Code_OK {
 		s.Reject(m, code, why)
 	} else if d := k.activate(key, now); d == nil {
@@ -31,6 +33,14 @@ func (s *Shard) routeCommand(m *link.Up, act *link.Act, now time.Time) {
 	} else {
 		d.Post(step)
 	}
+}
+
+// IDForgotten is the message with which a command is rejected if its client ID is Forgotten.
+const IDForgotten = "client_id is from before the user was erased"
+
+// Forgotten reports whether the shard could not recognize a retry of a user's command with a client ID.
+func (s *Shard) Forgotten(user core.Key, id [16]byte) bool {
+	return id != [16]byte{} && s.On.ForgottenUntil != nil && kernel.ClientID(id).Time() < s.On.ForgottenUntil(user)
 }
 
 func (s *Shard) commandOwner(c *wire.Command, namesRoom bool) (owner *DurableKind) {

@@ -40,6 +40,10 @@ type Hooks struct {
 	// TakeOver applies what the previous leader handed over. The message has waited on this node for some time.
 	TakeOver Hook[func(h *link.Handover, waited time.Duration, now time.Time)]
 
+	// ForgottenUntil returns the time, in Unix ms, up to which a user's client IDs may have been deleted early, or 0.
+	// It may be nil.
+	ForgottenUntil func(user core.Key) int64
+
 	// Second, Flush and Minute run periodically. Flush runs every two seconds, before deferred writes are proposed.
 	Second, Flush, Minute Hook[func(now time.Time)]
 	// EndTurn runs after each message.

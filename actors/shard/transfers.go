@@ -74,6 +74,12 @@ func (s *Shard) QueuedTransfers(from, to core.Actor) int {
 	return len(s.transfers.lines[line{from: from, to: to}])
 }
 
+// LastTransfer returns the sequence number of the last transfer that was proposed.
+func (s *Shard) LastTransfer() uint64 { return s.Storage.counters.Transfers }
+
+// TransfersDone reports whether all transfers up to a sequence number have their outcomes.
+func (s *Shard) TransfersDone(seq uint64) bool { return s.transfers.lowestOpen() > seq }
+
 // load reads the open transfers and the floors when a term begins.
 func (ts *transfers) load(s *Shard) {
 	*ts = transfers{shard: s, open: map[uint64]*Transfer{}, lines: map[line][]*Transfer{},

@@ -57,7 +57,7 @@ func newRoot() *cobra.Command {
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.Flags().BoolP("version", "v", false, "Print the version and commit.")
 	root.AddCommand(initCommand(), serveCommand(), tokenCommand(), watchCommand(), explainCommand(), backupCommand(), restoreCommand(), unsafeRecoverCommand(), inspectCommand(),
-		ghostsCommand(), diskUsageCommand(), safeToStopCommand(), verifyCommand(),
+		ghostsCommand(), diskUsageCommand(), safeToStopCommand(), verifyCommand(), purgeCommand(),
 		clusterCommand(), topCommand(), drainCommand(), removeCommand(), benchCommand(), chaosCommand(), chaosWritersCommand(), versionCommand())
 	improveUsage(root)
 	return root

@@ -40,9 +40,9 @@ func (a *API) explainLobby(ctx context.Context, in *explainLobbyRequest) (Docume
 	return Document(down.GetAnswer().GetJson()), refusalOf(down)
 }
 
-// leaveLobbies removes an erased user from the lobbies of all shards. A core node that rejects the query is too old to
-// have lobbies.
-func (a *API) leaveLobbies(ctx context.Context, m *link.Erased) error {
+// announceErasure notifies all shards of an erasure, so that they remove the user from their lobbies, events and other
+// rows. A core node that rejects the query is too old to know it.
+func (a *API) announceErasure(ctx context.Context, m *link.Erased) error {
 	errs := make([]error, link.Shards)
 	eachShard(allShards, func(shard uint32) {
 		down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Erased{Erased: m}})

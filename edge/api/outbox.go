@@ -37,8 +37,8 @@ func (a *API) outboxes() {
 		Summary: "Erase a user's data",
 		Description: "Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules and " +
 			"claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens " +
-			"cannot bring the user back. Their messages in persistent rooms are either kept without an author or " +
-			"erased. The operation is idempotent.",
+			"cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either " +
+			"kept without an author or erased. The operation is idempotent.",
 	}, a.erase)
 }
 
@@ -64,7 +64,7 @@ func newEpoch() uint64 {
 
 type eraseRequest struct {
 	UserPath
-	Messages string `query:"messages" enum:"keep,erase" default:"keep" doc:"What to do with the user's messages in persistent rooms: keep them without the author's ID, or erase them."`
+	Messages string `query:"messages" enum:"keep,erase" default:"keep" doc:"What to do with the user's messages and unacknowledged publishes: keep them without the author's ID, or erase them."`
 }
 
 // namingAtOnce is how many others one erasure tells, so that it fits a proposal. It is repeated for the rest.
@@ -84,7 +84,7 @@ func (a *API) erase(ctx context.Context, in *eraseRequest) (empty, error) {
 		})
 	}
 	if err == nil {
-		err = a.leaveLobbies(ctx, &link.Erased{User: in.ID, Messages: in.Messages == "erase"})
+		err = a.announceErasure(ctx, &link.Erased{User: in.ID, Messages: in.Messages == "erase"})
 	}
 	if err == nil && (mixed || unknown) {
 		err = Fail(wire.CodeNotReady, request.Upgrading,

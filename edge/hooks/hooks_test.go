@@ -17,6 +17,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 	"go.uber.org/goleak"
+
+	"muster/actors/link"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -245,4 +247,25 @@ func TestBackOff(t *testing.T) {
 			t.Errorf("%d: at most %v of %v", n, top, most)
 		}
 	}
+}
+
+func TestRetrySendsTheEventAsStoredNow(t *testing.T) {
+	inBubble(t, func(d *Dispatcher, s *store, r *receiver) {
+		var delivered []string
+		r.set(func(*http.Request, *batch) int { return http.StatusInternalServerError })
+		open(d, 1)
+		s.happen(1, 1)
+		d.Notify(1)
+		rest(time.Minute)
+		s.mu.Lock()
+		s.events[1][0] = &link.Event{Seq: 1, Type: "erased", At: s.events[1][0].At}
+		s.mu.Unlock()
+		r.set(func(_ *http.Request, b *batch) int {
+			delivered = append(delivered, b.Events[0].Type+b.Events[0].User)
+			return http.StatusOK
+		})
+		if rest(time.Minute); !slices.Equal(delivered, []string{"erased"}) {
+			t.Errorf("delivered %q", delivered)
+		}
+	})
 }

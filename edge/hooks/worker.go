@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -253,6 +254,21 @@ func (d *Dispatcher) send(w *worker, events []*link.Event, missed *gap) (dead []
 		}
 		if err := w.wait(retryAfter, held); err != nil { // what wakes it costs no request
 			return nil, err
+		}
+		w.refresh(events)
+		if _, current, err := w.encode(events, missed); err == nil {
+			body = current
+		}
+	}
+}
+
+// refresh replaces the events of a batch with their stored form, because an erasure or a deletion may have changed
+// that while the batch was being retried. An event that cannot be read any more stays as it is.
+func (w *worker) refresh(batch []*link.Event) {
+	stored, _, _ := w.feed.source.ReadEvents(w.shard, batch[0].Seq-1, len(batch))
+	for _, e := range stored {
+		if i := slices.IndexFunc(batch, func(old *link.Event) bool { return old.Seq == e.Seq }); i >= 0 {
+			batch[i] = e
 		}
 	}
 }

@@ -104,7 +104,7 @@ func (n *Node) Start(leading cluster.Leading) error {
 		return fmt.Errorf("raft: %w", err)
 	}
 	n.engine = engine
-	n.Store.Maintain()
+	n.Store.Maintain(engine.DropLogs)
 	close(n.started)
 	return nil
 }

@@ -56,6 +56,7 @@ func (f *fetch) Close() error {
 func (n *Node) handleOperator() {
 	n.raft.Handle(backupMethod, false, n.sendBackup)
 	n.raft.Handle(commitsMethod, false, n.sendCommits)
+	n.raft.Handle(purgeMethod, false, n.purgeStore)
 	n.raft.Handle(replayMethod, false, func(ctx context.Context, _ stream.Peer, req []byte) ([]byte, error) {
 		var r replayRequest
 		if err := json.Unmarshal(req, &r); err != nil {

@@ -37,6 +37,11 @@ func PlanDeletion(head *schema.Head, now int64, offset uint64) {
 	r.Deleted = AppendRecent(r.Deleted, offset)
 }
 
+// Retracts reports whether a round has yet to report deleted messages.
+func Retracts(head *schema.Head) bool {
+	return len(head.Round.GetDeleted())+len(head.NextRound.GetDeleted()) > 0
+}
+
 // RoundDue returns when a round starts or continues, in Unix ms, or 0 if none is planned.
 func RoundDue(head *schema.Head) int64 {
 	if head.Round != nil {
@@ -137,5 +142,5 @@ func (s *Scanner) teaser(user string, offset uint64) *notify.Teaser {
 	}
 	m := e.Message
 	mention := slices.Contains(m.Mentions, user) || slices.Contains(m.Mentions, schema.MentionAll)
-	return &notify.Teaser{Offset: offset, From: m.From, Preview: m.Preview, Mention: mention}
+	return &notify.Teaser{Offset: offset, From: m.From, Preview: m.Preview, Mention: mention, At: int64(m.At)}
 }

@@ -13,6 +13,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/internal/occupancyhost"
 	"muster/actors/internal/presencehost"
+	"muster/actors/inventory"
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/presence"
@@ -38,6 +39,9 @@ func Register(s *shard.Shard, users *presencehost.Host, occupancy *occupancyhost
 	s.On.Query.Add(h.answerQuery)
 	users.On.Record.Add(h.forwardBlock)
 	users.On.Erased.Add(h.eraseFromRooms)
+	users.Erasures().On.GuestExpired.Add(func(p *shard.Proposal, k core.Key, now time.Time) {
+		h.eraseFromIndex(p, k, false, now)
+	})
 }
 
 // List returns the name of a user's conversation list.
@@ -53,7 +57,8 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 
 func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	step.In.Env = &conversations.Env{
-		Blocks: func(other string) bool { return h.users.Peek(step.Key, now).Blocks(other) }}
+		ErasedAt: h.users.Erasures().Tombstones.Find(step.Key).GetAt(),
+		Blocks:   func(other string) bool { return h.users.Peek(step.Key, now).Blocks(other) }}
 }
 
 func (h *host) finish(step *shard.DurableStep, _ *link.Acted) func() {
@@ -106,26 +111,35 @@ func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
 	}
 }
 
-// eraseIndexed erases a user from this shard's ephemeral rooms and channels, and answers once that is certain to
-// happen.
+// eraseIndexed erases a user from this shard's ephemeral rooms and channels, stores their tombstone, and answers once
+// the rest is certain to happen.
 func (h *host) eraseIndexed(q *shard.Query, m *link.Erased, now time.Time) {
-	k, st := q.Key(m.GetUser()), &h.shard.Storage
-	if !h.occupancy.EvictFromChannels(q, k) || h.shard.Holds(k, link.KindUser) { // there, the erasure has done it
+	k, st, erasures := q.Key(m.GetUser()), &h.shard.Storage, h.users.Erasures()
+	if !h.occupancy.EraseFromChannels(q, k, now) {
 		return
 	}
 	if q.SetCode(st.Admit(shard.NeedsReserve)); q.Answer.Code != link.Code_OK {
 		return
 	}
-	p := st.NewProposal(nil)
-	if h.eraseFromRooms(p, k, m.GetMessages(), now); len(p.Writes) == 0 {
-		return
+	p, own := st.NewProposal(nil), h.shard.Holds(k, link.KindUser)
+	if !own { // there, the erasure has done it
+		h.eraseFromIndex(p, k, m.GetMessages(), now)
 	}
+	erasures.Record(p, k, m.GetMessages(), own, now)
 	if _, err := p.Propose(now); err != nil {
 		q.SetCode(link.Code_UNAVAILABLE, shard.DiskFull)
 		return
 	}
-	q.Deferred = true
-	st.SendAfterCommit(q.From, q.Message())
+	erasures.Sweep(now)
+	q.SendWhenDurable(link.Code_UNAVAILABLE)
+}
+
+// eraseFromIndex erases a user of another shard from this shard's ephemeral rooms.
+func (h *host) eraseFromIndex(p *shard.Proposal, k core.Key, messages bool, now time.Time) {
+	before := len(p.Writes)
+	if h.eraseFromRooms(p, k, messages, now); len(p.Writes) > before {
+		p.Writes = inventory.DeleteOwned(p.Writes, k)
+	}
 }
 
 // forwardBlock notifies the direct room of two users, if there is one, that one has blocked or unblocked the other.
@@ -138,20 +152,15 @@ func (h *host) forwardBlock(p *shard.Proposal, k core.Key, r presence.Record, no
 	}
 }
 
-// eraseFromRooms erases a user from all rooms that refer to them, and deletes their list.
+// eraseFromRooms erases a user from all rooms that refer to them.
 func (h *host) eraseFromRooms(p *shard.Proposal, k core.Key, messages bool, now time.Time) {
 	erased := &schema.Message{What: &schema.Message_Erased{Erased: true}, Bodies: messages}
-	for _, kind := range []byte{conversations.OfConversation, conversations.OfLeft, conversations.OfScheduled} {
-		from, to, found := core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}, false
+	for _, kind := range []byte{conversations.OfConversation, conversations.OfLeft} {
+		from, to := core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}
 		h.lists.Rows(k).Each(from, to, func(at core.Row, _ func(proto.Message)) bool {
-			if found = true; kind != conversations.OfScheduled {
-				sendToRoom(p, k, at.ID, erased, now)
-			}
+			sendToRoom(p, k, at.ID, erased, now)
 			return true
 		})
-		if found {
-			p.Writes = append(p.Writes, row.DurableRange(List(k), from, to).Delete())
-		}
 	}
 }
 

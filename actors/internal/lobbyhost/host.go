@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/directoryhost"
@@ -68,6 +69,9 @@ func Register(s *shard.Shard, cfg *Config, neighbors Neighbors) {
 	h.Occupancy.On.TracksConnected = func(k core.Key) bool { return h.peek(k).IsLobby() }
 	h.Occupancy.On.ConnectedChanged = h.markDirty
 	h.Users.On.Message.Add(decodeJoinable)
+	h.Users.Erasures().On.Retracting.Add(func() bool {
+		return h.rooms.AnyActive(func(a kernel.Actor) bool { return unread.Retracts(a.(*lobby.Room).Head()) })
+	})
 }
 
 func (h *host) peek(k core.Key) *lobby.Room { return h.Chat.Peek(k).(*lobby.Room) }

@@ -10,11 +10,11 @@ import (
 	"muster/actors/core"
 	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/presencehost"
+	"muster/actors/inventory"
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/notify"
 	"muster/actors/presence"
-	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
 )
@@ -33,13 +33,14 @@ func Register(s *shard.Shard, users *presencehost.Host, enabled bool, ready func
 	h.notifiers = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind:    notify.Notifiers,
 		Prepare: func(step *shard.DurableStep, now time.Time) { step.In.Env = h.reachOf(step.Key, now) },
+		Propose: h.retractPreviews,
 		Events:  func(string) bool { return enabled }, // decisions may be left from before it was switched off
 	})
 	h.tokens = shard.RegisterDurable(s, shard.DurableSpec{Kind: notify.Tokens})
 	s.On.Query.Add(h.answerQuery)
 	users.On.PushEnabled = ready
 	users.On.Record.Add(h.forwardRecord)
-	users.On.Erased.Add(h.eraseNotifier)
+	users.Erasures().Handle(inventory.PushNote, h.sweepNote)
 	users.On.Message.Add(decodeTokenMessage)
 	users.On.Explain.Add(func(k core.Key, x *presencehost.Explanation) {
 		if decisions := notify.Decisions(h.notifiers.Rows(k)); len(decisions) > 0 {
@@ -61,6 +62,10 @@ func (h *host) reachOf(k core.Key, now time.Time) *notify.Reach {
 	return &notify.Reach{
 		Unknown: h.users.State().Settling(), ActiveUntil: u.ActiveUntil(), DND: u.DND(ms), Devices: u.PushDevices(ms),
 		Reading: o.Reading, Blocks: u.Blocks,
+		Erased: func(author string, at int64) (erased, message bool) {
+			t := h.users.Erasures().Tombstones.Find(core.Key{App: k.App, User: author})
+			return t.Covers(at) || author == wire.ErasedUser, t.CoversMessage(at)
+		},
 		Conversation: func(room string) *wire.ConversationSettings {
 			return conversations.Find(h.shard.Storage.Rows(conversationshost.List(k)), room)
 		},
@@ -75,7 +80,7 @@ func teaserOf(e *presence.Entry) *notify.Teaser {
 		return nil
 	}
 	return &notify.Teaser{Offset: e.Offset, From: e.Sender, Class: presence.Urgencies[e.Class], ClientId: e.ClientID,
-		Expires: core.Millis(e.Until)}
+		At: core.Millis(e.At), Expires: core.Millis(e.Until)}
 }
 
 var checkOutbox = &notify.Message{What: &notify.Message_Outbox{Outbox: true}}
@@ -125,9 +130,15 @@ func shrinksOutbox(r presence.Record) bool {
 	return false
 }
 
-func (h *host) eraseNotifier(p *shard.Proposal, k core.Key, _ bool, _ time.Time) {
-	if of, head := h.notifiers.Actor(k), (&notify.Head{}); h.notifiers.Rows(k).Get(kernel.HeadRow(), head) {
-		p.Writes = append(p.Writes, row.Delete(row.ExpiryKey(head.Alarm, of)),
-			row.DurableRange(of, kernel.HeadRow(), notify.NoteRow("\xff")).Delete())
+// sweepNote implements erasurehost.Handler. A notifier drops erased authors from its notes whenever it reads them.
+func (h *host) sweepNote(_ *shard.Proposal, r inventory.Row, now time.Time) {
+	h.notifiers.FireTimer(r.Owner.Key, now)
+}
+
+// retractPreviews removes the previews of deleted messages from the events that earlier steps have stored.
+func (h *host) retractPreviews(step *shard.DurableStep, _ *shard.Proposal, now time.Time) {
+	m, _ := step.In.Message.(*notify.Message)
+	for _, offset := range m.GetUnread().GetDeleted() {
+		h.users.Erasures().MessageDeleted(core.Key{App: step.Key.App, User: step.In.From}, offset, now)
 	}
 }

@@ -2,9 +2,12 @@ package occupancyhost
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"muster/actors/core"
 	"muster/actors/internal/presencehost"
@@ -113,10 +116,10 @@ func (r *room) broadcast(m *link.ChannelEvent) {
 	}
 }
 
-// EvictFromChannels removes an erased user from this shard's presence channels, and so from their rows. Only the
-// channels know these sockets, which need not have signed in. If it cannot do so now, it sets the query's error and
-// returns false.
-func (h *Host) EvictFromChannels(q *shard.Query, user core.Key) bool {
+// EraseFromChannels removes an erased user from this shard's presence channels, and so from their rows. Only the
+// channels know these sockets, which need not have signed in. It also drops the cached events that name the user. If it
+// cannot do so now, it sets the query's error and returns false.
+func (h *Host) EraseFromChannels(q *shard.Query, user core.Key, now time.Time) bool {
 	if !h.cfg.Channels {
 		return true
 	}
@@ -124,12 +127,58 @@ func (h *Host) EvictFromChannels(q *shard.Query, user core.Key) bool {
 		return false
 	}
 	for k, r := range h.rooms.All() {
-		if k.App == user.App && r.channel != nil && r.state.Occupies(user.User) {
+		if k.App != user.App || r.channel == nil {
+			continue
+		}
+		if r.cacheNames(user.User) {
+			r.channel.cachedUntil = now
+			r.send(occupancy.Update{}, nil) // changes nothing, but stores the channel
+		}
+		if r.state.Occupies(user.User) {
 			r.broadcast(&link.ChannelEvent{Room: k.User, Name: link.MemberErased, User: user.User})
 			r.send(occupancy.Evict{User: user.User}, nil)
 		}
 	}
 	return true
+}
+
+// cacheNames reports whether a user's ID occurs in a channel's cached event or in its name. A cached event has no
+// author, and dropping one by mistake costs only a cache miss.
+func (r *room) cacheNames(user string) bool {
+	last := &link.ChannelEvent{}
+	if r.channel.cachedUntil.IsZero() || !r.host.shard.Storage.Rows(row.Channel(r.Key)).Get(cacheRow, last) {
+		return false
+	}
+	return containsWord(r.channel.name+" "+last.Name+" "+unescapeJSON(last.Data), user)
+}
+
+// unescapeJSON resolves the escapes in JSON, also in a string that holds JSON, as Pusher's data usually does. The
+// result is for searching only.
+func unescapeJSON(text string) string {
+	for range 2 {
+		var value any
+		if !strings.Contains(text, `\`) || json.Unmarshal([]byte(text), &value) != nil {
+			break
+		}
+		text = fmt.Sprint(value)
+	}
+	return text
+}
+
+// containsWord reports whether a word occurs in a text, other than as a part of a longer word or number.
+func containsWord(text, word string) bool {
+	continues := func(r rune, _ int) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	for from := 0; word != ""; from++ {
+		i := strings.Index(text[from:], word)
+		if from += i; i < 0 {
+			break
+		}
+		if !continues(utf8.DecodeLastRuneInString(text[:from])) &&
+			!continues(utf8.DecodeRuneInString(text[from+len(word):])) {
+			return true
+		}
+	}
+	return false
 }
 
 // cacheEvent stores an event as the last one of a cache channel.

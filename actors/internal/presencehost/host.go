@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/internal/erasurehost"
+	"muster/actors/inventory"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
@@ -38,7 +40,8 @@ func (*UserStats) ReadBackBuckets() []float64 { return readBackBuckets[:] }
 
 // Hooks let other features take part in a user's steps. Those with a proposal commit together with the user's change.
 type Hooks struct {
-	// Erased removes what a feature stores about a user. With messages, what the user has written goes too.
+	// Erased notifies a feature's actors of a user's erasure. With messages, what the user has written goes too. The
+	// rows that package inventory declares WithOwner are deleted afterwards.
 	Erased shard.Hook[func(p *shard.Proposal, k core.Key, messages bool, now time.Time)]
 	// Record sees each of a user's records as it is added to a proposal.
 	Record shard.Hook[func(p *shard.Proposal, k core.Key, r presence.Record, now time.Time)]
@@ -69,11 +72,17 @@ type Host struct {
 	records records
 	graph   graph
 	untold  bool // the row at row.NamesToldKey is deleted, or is about to be
+
+	erasures *erasurehost.Host
+	swept    sweptOutbox
 }
 
 // New adds presence to a shard.
-func New(s *shard.Shard, cfg *Config) *Host {
-	h := &Host{cfg: cfg, shard: s, storage: &s.Storage}
+func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
+	h := &Host{cfg: cfg, shard: s, storage: &s.Storage, erasures: erasures}
+	erasures.Handle(inventory.OutboxEntry, h.sweepOutbox)
+	erasures.Handle(inventory.SenderFloor, h.sweepOutbox)
+	erasures.On.UserNeedsTimer = h.needsTimer
 	h.users = shard.Register[*user](s, shard.KindSpec{
 		Placement: link.KindUser, Active: &cfg.Stats.Users, Lost: h.recoverUser, Expire: h.wakeIfInactive,
 		EncodeTransfer: encodeTransfer, DecodeTransfer: h.decodeTransfer,
@@ -99,6 +108,9 @@ func New(s *shard.Shard, cfg *Config) *Host {
 
 // State returns the shard's presence. The caller must not step it.
 func (h *Host) State() *presence.Shard { return h.state }
+
+// Erasures returns the host of the shard's tombstones.
+func (h *Host) Erasures() *erasurehost.Host { return h.erasures }
 
 // Config returns the rules of presence.
 func (h *Host) Config() *presence.Config { return h.cfg.Presence }

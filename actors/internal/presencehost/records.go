@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/inventory"
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/userrow"
@@ -191,6 +192,8 @@ func (rs *records) erase(p *shard.Proposal, k core.Key, messages bool, now time.
 	for _, f := range rs.host.On.Erased {
 		f(p, k, messages, now)
 	}
+	p.Writes = inventory.DeleteOwned(p.Writes, k)
+	rs.host.erasures.RecordOwn(p, k, messages, now)
 	records, _, err := rs.host.readRecords(k)
 	rs.host.shard.Must(err)
 	for _, key := range userrow.Expiries(k, records) {

@@ -62,6 +62,10 @@ func (h *Host) Route(m *link.Up, app, id string, in presence.Input, now time.Tim
 		h.shard.Reject(m, link.Code_BAD_REQUEST, "no such command or user in this shard")
 		return
 	}
+	if p, ok := in.(presence.Publish); ok && h.shard.Forgotten(core.Key{App: app, User: p.Sender}, p.ID) {
+		h.shard.Reject(m, link.Code(core.IDExpired), shard.IDForgotten)
+		return
+	}
 	if code, why := h.admit(in); code != link.Code_OK {
 		h.shard.Reject(m, code, why)
 		return

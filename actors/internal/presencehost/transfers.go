@@ -56,6 +56,9 @@ func (h *Host) decodeTransfer(m *link.Up, generation uint64) func(time.Time) {
 	if what == nil {
 		return nil
 	}
+	if p, _ := what.(presence.Publish); h.erasures.Tombstones.Find(core.Key{App: t.App, User: p.Sender}).Covers(t.At) {
+		return func(time.Time) { h.shard.Route(shard.Outcome(t, link.Code_OK)) } // the erasure has overtaken an invite
+	}
 	return func(now time.Time) {
 		if code, _ := h.storage.Admit(shard.NeedsReserve); code == link.Code_OK { // otherwise the source retries
 			h.step(presence.Deliver{Key: core.Key{App: t.App, User: t.User}, In: presence.TransferIn{

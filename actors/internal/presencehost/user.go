@@ -15,7 +15,8 @@ type user struct {
 	shard.Activation
 	host     *Host
 	state    *presence.User
-	moreRows bool // the user may have rows other than the profile
+	checked  uint32 // see forgetErasedSenders
+	moreRows bool   // the user may have rows other than the profile
 }
 
 // input is an input for a user, with the message to answer, which may be nil.
@@ -65,6 +66,7 @@ func (h *Host) deliver(to presence.ToUser, cause *link.Up, now time.Time) {
 		}
 		h.graph.request(to.Key, now)
 	}
+	u.forgetErasedSenders(now)
 	in, err := u.completeInput(to.In, now)
 	attempt, readErr := u.attemptOf(cause.GetAct())
 	if err := errors.Join(err, readErr); err != nil {
@@ -144,7 +146,8 @@ func isReport(in presence.Input) bool {
 	case presence.Attach:
 		return in.NoRoom // otherwise the device may have been told that it is registered
 	case presence.Detach, presence.Active, presence.SetGraph, presence.EdgeSessions, presence.Handover,
-		presence.Presume, presence.EdgeLost, presence.ExtendGrace, presence.Tick, presence.Wake:
+		presence.Presume, presence.EdgeLost, presence.ExtendGrace, presence.Tick, presence.Wake,
+		presence.ForgetSender:
 		return true
 	}
 	return false

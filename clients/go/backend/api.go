@@ -373,6 +373,15 @@ func (c *Client) publish(ctx context.Context, r PublishRequest) (PublishReply, e
 	})
 }
 
+// Purge calls POST /v1/purge. Remove erased and deleted data from all disks. Finishes earlier erasures, and
+// removes everything that has been erased or deleted from the files of all core nodes. Responds when that is
+// done, which can take minutes with much data. Each node also does this by itself every 12 hours.
+func (c *Client) Purge(ctx context.Context) (PurgeDoc, error) {
+	return ask[PurgeDoc](ctx, c, call{
+		method: "POST", path: "/v1/purge",
+	})
+}
+
 // CreateRoom calls POST /v1/rooms. Create a persistent room. A persistent room keeps its members and messages.
 // If the room already exists, it is left unchanged.
 func (c *Client) CreateRoom(ctx context.Context, r CreateRoomRequest) (RoomState, error) {
@@ -686,7 +695,7 @@ func (c *Client) Usage(ctx context.Context, r UsageRequest) (DiskUsage, error) {
 // EraseUser calls DELETE /v1/users/{id}. Erase a user's data. Ends the user's sessions, deletes their outbox,
 // devices, relationships, privacy rules and claims, and removes them from other users' contacts. Token
 // revocations are kept, so that revoked tokens cannot bring the user back. Their messages in persistent rooms
-// are either kept without an author or erased. The operation is idempotent.
+// and in other users' outboxes are either kept without an author or erased. The operation is idempotent.
 func (c *Client) EraseUser(ctx context.Context, user string, r EraseUserRequest) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/users/{id}",
@@ -1402,8 +1411,8 @@ type EditRequest struct {
 
 // EraseUserRequest holds the parameters of EraseUser.
 type EraseUserRequest struct {
-	// What to do with the user's messages in persistent rooms: keep them without the author's ID, or erase them.
-	// One of keep, erase.
+	// What to do with the user's messages and unacknowledged publishes: keep them without the author's ID, or
+	// erase them. One of keep, erase.
 	Messages string `json:"-"`
 }
 
@@ -2355,6 +2364,11 @@ type Published struct {
 	Offset int64 `json:"offset,omitzero"`
 	// The recipient.
 	User string `json:"user"`
+}
+
+type PurgeDoc struct {
+	// The core nodes whose disks were purged.
+	Nodes []string `json:"nodes"`
 }
 
 type PurgeReply struct {

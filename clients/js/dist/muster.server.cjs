@@ -488,6 +488,12 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
+	purge(options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/purge"
+		}, void 0, options);
+	}
 	createRoom(request, options) {
 		return this.call({
 			method: "POST",

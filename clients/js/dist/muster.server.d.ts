@@ -160,6 +160,12 @@ declare abstract class Operations {
      */
     publish(request: PublishRequest, options?: CallOptions): Promise<PublishReply>;
     /**
+     * Remove erased and deleted data from all disks. Finishes earlier erasures, and removes everything that has
+     * been erased or deleted from the files of all core nodes. Responds when that is done, which can take minutes
+     * with much data. Each node also does this by itself every 12 hours.
+     */
+    purge(options?: CallOptions): Promise<PurgeDoc>;
+    /**
      * Create a persistent room. A persistent room keeps its members and messages. If the room already exists, it
      * is left unchanged.
      */
@@ -243,8 +249,8 @@ declare abstract class Operations {
     /**
      * Erase a user's data. Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules
      * and claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens
-     * cannot bring the user back. Their messages in persistent rooms are either kept without an author or erased.
-     * The operation is idempotent.
+     * cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either kept
+     * without an author or erased. The operation is idempotent.
      */
     eraseUser(user: string, request?: EraseUserRequest, options?: CallOptions): Promise<void>;
     /** Get a user's presence and sessions. */
@@ -849,7 +855,10 @@ export interface EditRequest {
 }
 /** EraseUserRequest holds the parameters of EraseUser. */
 export interface EraseUserRequest {
-    /** What to do with the user's messages in persistent rooms: keep them without the author's ID, or erase them. */
+    /**
+     * What to do with the user's messages and unacknowledged publishes: keep them without the author's ID, or
+     * erase them.
+     */
     messages?: "keep" | "erase";
 }
 export interface Event {
@@ -1880,6 +1889,10 @@ export interface Published {
     offset?: number;
     /** The recipient. */
     user: string;
+}
+export interface PurgeDoc {
+    /** The core nodes whose disks were purged. */
+    nodes: string[];
 }
 export interface PurgeReply {
     /** The outbox's new epoch. */

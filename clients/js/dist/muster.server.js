@@ -604,6 +604,17 @@ var Operations = class {
 		}, request, options);
 	}
 	/**
+	* Remove erased and deleted data from all disks. Finishes earlier erasures, and removes everything that has
+	* been erased or deleted from the files of all core nodes. Responds when that is done, which can take minutes
+	* with much data. Each node also does this by itself every 12 hours.
+	*/
+	purge(options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/purge"
+		}, void 0, options);
+	}
+	/**
 	* Create a persistent room. A persistent room keeps its members and messages. If the room already exists, it
 	* is left unchanged.
 	*/
@@ -929,8 +940,8 @@ var Operations = class {
 	/**
 	* Erase a user's data. Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules
 	* and claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens
-	* cannot bring the user back. Their messages in persistent rooms are either kept without an author or erased.
-	* The operation is idempotent.
+	* cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either kept
+	* without an author or erased. The operation is idempotent.
 	*/
 	eraseUser(user, request, options) {
 		return this.call({

@@ -1244,6 +1244,17 @@ components:
       required:
         - user
       type: object
+    PurgeDoc:
+      additionalProperties: true
+      properties:
+        nodes:
+          description: The core nodes whose disks were purged.
+          items:
+            type: string
+          type: array
+      required:
+        - nodes
+      type: object
     PurgeReply:
       additionalProperties: true
       properties:
@@ -5499,6 +5510,52 @@ paths:
       summary: Publish an entry to the outboxes of up to 1,000 users
       tags:
         - outbox
+  /v1/purge:
+    post:
+      description: Finishes earlier erasures, and removes everything that has been erased or deleted from the files of all core nodes. Responds when that is done, which can take minutes with much data. Each node also does this by itself every 12 hours.
+      operationId: purge
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PurgeDoc"
+          description: OK
+        "401":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: "UNAUTHORIZED: the API key is missing or invalid"
+        "403":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: "PERMISSION_DENIED: the API key is bound to an app"
+        "501":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: "NOT_AVAILABLE: this is an edge node; send the request to a core node"
+        "503":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: "NOT_READY: a shard or a node did not finish; repeat the request"
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - operator: []
+      summary: Remove erased and deleted data from all disks
+      tags:
+        - operator
   /v1/rooms:
     post:
       description: A persistent room keeps its members and messages. If the room already exists, it is left unchanged.
@@ -8466,7 +8523,7 @@ paths:
         - operator
   /v1/users/{id}:
     delete:
-      description: Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules and claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens cannot bring the user back. Their messages in persistent rooms are either kept without an author or erased. The operation is idempotent.
+      description: Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules and claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either kept without an author or erased. The operation is idempotent.
       operationId: erase-user
       parameters:
         - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
@@ -8495,13 +8552,13 @@ paths:
               - alice
             maxLength: 128
             type: string
-        - description: "What to do with the user's messages in persistent rooms: keep them without the author's ID, or erase them."
+        - description: "What to do with the user's messages and unacknowledged publishes: keep them without the author's ID, or erase them."
           explode: false
           in: query
           name: messages
           schema:
             default: keep
-            description: "What to do with the user's messages in persistent rooms: keep them without the author's ID, or erase them."
+            description: "What to do with the user's messages and unacknowledged publishes: keep them without the author's ID, or erase them."
             enum:
               - keep
               - erase

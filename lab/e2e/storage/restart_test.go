@@ -184,7 +184,9 @@ func TestInspect(t *testing.T) {
 		t.Errorf("rows that cannot be read:\n%s", out)
 	}
 	out, err = testkit.Run(t, "inspect", "--data", dir, "--user", "carl", "--json")
-	if err != nil || !strings.Contains(out, `"kind":"outbox entry","rows":5`) {
+	if err != nil || !strings.Contains(out, `"kind":"outbox entry","rows":5`) ||
+		!strings.Contains(out, `"erasure":"with_owner,swept","export":true`) ||
+		!strings.Contains(out, `"erasure":"with_owner,swept","export":false`) {
 		t.Errorf("%v: %s", err, out)
 	}
 	if _, err := testkit.Run(t, "inspect", "--data", t.TempDir()); testkit.ExitCode(err) != 1 ||

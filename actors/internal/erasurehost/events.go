@@ -1,0 +1,182 @@
+package erasurehost
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/erasure"
+	"muster/actors/inventory"
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// ErasedEvent is the type that replaces an event about an erased user. The row stays, because readers take a missing
+// sequence number for an event that has expired.
+const ErasedEvent = "erased"
+
+// A push event copies the preview of a message from another shard, and is not always told when that is deleted or
+// expires. Every preview is therefore removed after previewFor, by a pass that runs as often.
+const (
+	previewFor = time.Hour
+	maxDeleted = 10_000 // messages that wait for a pass
+)
+
+// message identifies a message in a persistent room.
+type message struct {
+	room   core.Key
+	offset uint64
+}
+
+func isEvent(kind *inventory.Kind) bool {
+	return kind == inventory.Event || kind == inventory.DeadLetter
+}
+
+func hasPreview(value []byte) bool { return bytes.Contains(value, []byte(`"preview":`)) }
+
+// MessageDeleted removes a message's preview from this shard's events soon, instead of after previewFor.
+func (h *Host) MessageDeleted(room core.Key, offset uint64, now time.Time) {
+	s := &h.sweeper
+	if s.deleted == nil {
+		s.deleted = map[message]bool{}
+	}
+	if s.planBy(now.Add(time.Second)); len(s.deleted) < maxDeleted {
+		s.deleted[message{room, offset}] = true
+	}
+}
+
+func (s *sweeper) planPreviews(now time.Time) {
+	if s.host.cfg.Push && !now.Before(s.previewsAt) {
+		s.previewsAt = now.Add(previewFor)
+		s.planBy(now)
+	}
+}
+
+// redactEvent rewrites an event or a dead letter.
+func (h *Host) redactEvent(p *shard.Proposal, r inventory.Row, now time.Time) {
+	e, err := row.DecodeEvent(r.Value)
+	h.shard.Must(err)
+	age, pass := now.Sub(core.FromMillis(e.At)), h.sweeper.pass
+	purging := pass.purges > h.sweeper.purged
+	if r.Kind == inventory.Event && age >= h.shard.Config.EventsKept && age < h.shard.Config.EventsKept+time.Minute {
+		return // its deletion may be in flight, and a write would bring it back
+	}
+	red := redaction{Event: e, tombstones: &h.Tombstones, settled: purging || age >= settleFor}
+	if strings.HasPrefix(e.Type, "room.") || json.Unmarshal([]byte(e.Json), &red.data) != nil {
+		return // a room's event only refers to an entry
+	}
+	if red.data.has("preview") {
+		var offset uint64
+		_ = json.Unmarshal(red.data["offset"], &offset) // a push event always has one
+		room := core.Key{App: e.App, User: red.data.text("room")}
+		if purging || age >= previewFor || pass.deleted[message{room, offset}] {
+			red.remove(red.data, "preview")
+		}
+	}
+	switch {
+	case red.apply():
+		e.Type, e.User, e.Json = ErasedEvent, "", "{}"
+	case red.changed:
+		e.Json = string(encode(red.data))
+	default:
+		return
+	}
+	p.Writes = append(p.Writes, row.Put(r.Key, row.EncodeEvent(e)))
+}
+
+// object is a JSON object whose values stay as they were encoded.
+type object map[string]json.RawMessage
+
+func (o object) has(key string) bool { return o[key] != nil }
+
+// text returns a string value, or "".
+func (o object) text(key string) (s string) {
+	_ = json.Unmarshal(o[key], &s)
+	return s
+}
+
+func encode(value any) json.RawMessage {
+	encoded, _ := json.Marshal(value) // it was decoded from JSON
+	return encoded
+}
+
+// redaction removes erased users from one event.
+//
+// Some events report the erasure itself: the user went offline, or lost an invite or a ticket. These are kept for
+// settleFor, so that the backend receives them, and may be newer than the tombstone.
+type redaction struct {
+	*row.Event
+	tombstones *erasure.Set
+	data       object
+	settled    bool
+	changed    bool
+}
+
+func (r *redaction) find(user string) *erasure.Tombstone {
+	return r.tombstones.Find(core.Key{App: r.App, User: user})
+}
+
+// erased reports whether a user must be removed. ending means that the event may report their erasure.
+func (r *redaction) erased(user string, ending bool) bool {
+	if ending {
+		return r.settled && r.find(user) != nil
+	}
+	return r.find(user).Covers(r.At)
+}
+
+func (r *redaction) remove(from object, keys ...string) {
+	for _, key := range keys {
+		r.changed = r.changed || from.has(key)
+		delete(from, key)
+	}
+}
+
+// apply removes erased users from the event's data, or reports that the whole event must go.
+func (r *redaction) apply() (whole bool) {
+	from := r.data.text("from")
+	switch {
+	case strings.HasPrefix(r.Type, link.ChannelEventType):
+		return r.erased(r.data.text("user_id"), r.Type == link.ChannelEventType+"member_removed")
+	case r.Type == "user.offline":
+		return r.settled && r.erased(r.User, false)
+	case r.Type == "queue.ticket":
+		return r.removeTicketUsers()
+	case r.Type == presence.EventExpired:
+		r.removeSenders()
+	case r.Type == wire.EventPushRequest && r.find(from).CoversMessage(r.At):
+		return true
+	case r.erased(from, false):
+		r.remove(r.data, "from", "client_id")
+	}
+	return r.erased(r.User, strings.HasPrefix(r.Type, "lobby.") && r.data.has("reason"))
+}
+
+// removeTicketUsers keeps the event of a party's ticket for the other members. It reports whether none is left.
+func (r *redaction) removeTicketUsers() (empty bool) {
+	var users []string
+	_ = json.Unmarshal(r.data["users"], &users) // a ticket always has users
+	before, ended := len(users), r.data.has("reason")
+	users = slices.DeleteFunc(users, func(user string) bool { return r.erased(user, ended) })
+	if len(users) > 0 && len(users) < before {
+		r.User, r.data["users"], r.changed = users[0], encode(users), true
+	}
+	return len(users) == 0
+}
+
+// removeSenders removes erased senders from the entries that have expired.
+func (r *redaction) removeSenders() {
+	var entries []object
+	_ = json.Unmarshal(r.data["entries"], &entries) // the event always has entries
+	for _, entry := range entries {
+		if from := entry.text("from"); r.erased(from, false) || r.erased(from, true) {
+			r.remove(entry, "from", "client_id", "collapse_key")
+		}
+	}
+	r.data["entries"] = encode(entries)
+}

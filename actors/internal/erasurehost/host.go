@@ -1,0 +1,146 @@
+// Package erasurehost removes the traces of erased users that no index leads to, such as events, dedupe rows and
+// entries in other users' outboxes.
+//
+// Every shard stores a tombstone for an erased user. The edge node notifies all shards of an erasure that the backend
+// requests, and a guest's own shard notifies the others. Features consult the tombstones before they deliver anything,
+// so an erasure takes effect at once. The sweep then searches the rows that package inventory declares as swept, and
+// passes those that name an erased user to their handlers. One pass serves all tombstones.
+//
+//	host.go     tombstones
+//	guests.go   notifying other shards of expired guests
+//	sweep.go    the passes and their pace
+//	rows.go     the handlers for dedupe rows and timers
+//	events.go   the handler for events and dead letters
+//	settle.go   finishing at once, for a purge
+package erasurehost
+
+import (
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/erasure"
+	"muster/actors/inventory"
+	"muster/actors/row"
+	"muster/actors/shard"
+)
+
+// Config is shared by the hosts of all shards of a node.
+type Config struct {
+	Push     bool        // events can hold previews
+	Upgraded func() bool // every node can store messages between durable actors
+}
+
+// Hooks let features take part in the erasures that other shards report, and in a purge.
+type Hooks struct {
+	// GuestExpired removes what this shard indexes by user.
+	GuestExpired shard.Hook[func(p *shard.Proposal, user core.Key, now time.Time)]
+	// Retracting reports whether actors have yet to tell others of messages that were just deleted.
+	Retracting shard.Hook[func() bool]
+	// UserNeedsTimer reports whether a user's row in the expiry index is still in use. It must be set.
+	UserNeedsTimer func(user core.Key, key []byte) bool
+}
+
+// Handler erases users from a row that names at least one user with a tombstone. It must keep whatever is newer than
+// the tombstone. It can add writes to p, or step the row's actor. If that fails, the next pass finds the row again.
+type Handler func(p *shard.Proposal, r inventory.Row, now time.Time)
+
+// Host holds the tombstones of one shard.
+//
+// A tombstone is in memory from when it is proposed. It stays until a pass that began keepFor after the erasure has
+// ended, so it outlasts the messages about its user that were on their way.
+type Host struct {
+	On         Hooks
+	Tombstones erasure.Set // other packages must not modify it
+
+	cfg      *Config
+	shard    *shard.Shard
+	handlers map[*inventory.Kind]Handler
+	sweeper  sweeper
+	requests map[uint64]*settleRequest
+}
+
+// tombstones owns the rows of a shard's tombstones.
+var tombstones = core.Actor{Kind: erasure.Kind}
+
+// New adds erasure to a shard.
+func New(s *shard.Shard, cfg *Config) *Host {
+	h := &Host{cfg: cfg, shard: s, handlers: map[*inventory.Kind]Handler{}}
+	h.Handle(inventory.Event, h.redactEvent)
+	h.Handle(inventory.DeadLetter, h.redactEvent)
+	h.Handle(inventory.Dedupe, h.deleteDedupe)
+	h.Handle(inventory.Expiry, h.deleteTimer)
+	shard.RegisterDurable(s, shard.DurableSpec{Kind: receivers, Propose: h.receiveGuests})
+	s.On.Start.Add(h.start)
+	s.On.Query.Add(h.answerQuery)
+	s.On.Minute.Add(h.announceGuests)
+	s.On.Minute.Add(h.sweeper.planPreviews)
+	s.On.Minute.Add(h.forgetRequests)
+	s.On.Timers.Add(&h.sweeper)
+	s.On.ForgottenUntil = func(user core.Key) int64 { return h.Tombstones.Find(user).GetAt() }
+	return h
+}
+
+// Handle sets the handler for a kind of row that is declared as swept.
+func (h *Host) Handle(kind *inventory.Kind, handle Handler) { h.handlers[kind] = handle }
+
+func (h *Host) start(_ shard.Start, now time.Time) {
+	for _, kind := range inventory.Kinds {
+		if kind.Erasure&inventory.Swept != 0 && h.handlers[kind] == nil {
+			panic("erasurehost: no handler for rows of the kind " + kind.Name)
+		}
+	}
+	h.Tombstones, h.requests = erasure.Set{}, nil
+	h.sweeper = sweeper{host: h, previewsAt: now.Add(keepFor)}
+	first, last := core.Row{Kind: erasure.OfTombstone}, core.Row{Kind: erasure.OfTombstone + 1}
+	for at, t := range core.Scan[erasure.Tombstone](h.shard.Storage.Rows(tombstones), first, last) {
+		// A time from a wrong clock must not cover what a new user with the same ID stores.
+		t.At, t.MessagesAt = min(t.At, now.UnixMilli()), min(t.MessagesAt, now.UnixMilli())
+		h.Tombstones.Put(erasure.Hash([]byte(at.ID)), t)
+	}
+	h.sweeper.plan(now)
+}
+
+// RecordOwn adds the tombstone for a user of this shard to the proposal that erases them. Unless Record follows, the
+// shard takes the user for an expired guest, and notifies the other shards itself.
+func (h *Host) RecordOwn(p *shard.Proposal, user core.Key, messages bool, now time.Time) {
+	t := h.extend(user, now.UnixMilli(), messages)
+	if t.Guest = nil; !messages {
+		t.Guest = &erasure.Guest{App: user.App, User: user.User, At: t.At}
+	}
+	h.store(p, erasure.HashOf(user), t)
+	h.sweeper.planBy(now.Add(settleFor))
+}
+
+// Record adds the tombstone for a user whom the backend has erased to a proposal. Call Sweep after proposing it.
+func (h *Host) Record(p *shard.Proposal, user core.Key, messages, own bool, now time.Time) {
+	t := h.Tombstones.Find(user)
+	if t == nil || !own { // the user's own shard knows the exact time
+		t = h.extend(user, now.UnixMilli(), messages)
+	}
+	t.Guest = nil
+	h.store(p, erasure.HashOf(user), t)
+}
+
+// Sweep starts a pass as soon as the pace allows. In a small shard, the pass is complete when Sweep returns.
+func (h *Host) Sweep(now time.Time) {
+	if h.sweeper.planBy(now); h.sweeper.pass == nil && !now.Before(h.sweeper.restUntil) {
+		h.sweeper.Fire(now)
+	}
+}
+
+// extend returns a user's tombstone, which then covers a time in Unix ms. The caller stores it.
+func (h *Host) extend(user core.Key, at int64, messages bool) *erasure.Tombstone {
+	t := h.Tombstones.Find(user)
+	if t == nil {
+		t = &erasure.Tombstone{}
+	}
+	if t.At = max(t.At, at); messages {
+		t.MessagesAt = t.At
+	}
+	return t
+}
+
+func (h *Host) store(p *shard.Proposal, user erasure.Hash, t *erasure.Tombstone) {
+	h.Tombstones.Put(user, t)
+	p.Writes = row.Puts(p.Writes, tombstones, []core.Put{{Row: user.Row(), Value: t}})
+}

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"muster/node"
+)
+
+func purgeCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "purge",
+		Short: "Remove erased and deleted data from all disks now",
+		Long: `Finish earlier erasures, and remove everything that has been erased or deleted from the files of all
+core nodes. Each node also does this by itself every 12 hours. The command returns when the data is
+gone, which can take minutes with much data. It does not change backups.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			client, err := newAPIClient(cmd)
+			if err != nil {
+				return err
+			}
+			var body bytes.Buffer
+			if err := client.ask(cmd.Context(), http.MethodPost, node.PurgePath, &limited{&body, 1 << 20}); err != nil {
+				return err
+			}
+			var doc node.PurgeDoc
+			if err := json.Unmarshal(body.Bytes(), &doc); err != nil {
+				return faultf("the server's response is not JSON: %w", err)
+			}
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), "purged", strings.Join(doc.Nodes, ", "))
+			return fault(err)
+		},
+	}
+	addAPIFlags(cmd)
+	return cmd
+}

@@ -1,0 +1,105 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/api"
+	"muster/edge/auth"
+)
+
+// PurgePath is where the HTTP API removes erased and deleted data from all disks.
+const PurgePath = "/v1/purge"
+
+const (
+	purgeTimeout = time.Hour // the longest call between nodes
+	// settleRounds is the longest chain of transfers that an erasure causes: from the user to a lobby, on to its
+	// queue, to the seats of a party, and back to the party's lobby.
+	settleRounds = 4
+	settlePoll   = 20 * time.Millisecond
+	silenceLimit = 10 * time.Second // for a shard that has no leader
+)
+
+// PurgeDoc is the response to POST /v1/purge.
+type PurgeDoc struct {
+	_ struct{} `json:"-" additionalProperties:"true"`
+
+	Nodes []string `json:"nodes" doc:"The core nodes whose disks were purged." nullable:"false"`
+}
+
+func addPurgeRoute(a *api.API, n *Node) {
+	api.Operator(a, huma.Operation{
+		OperationID: "purge", Method: http.MethodPost, Path: PurgePath,
+		Summary: "Remove erased and deleted data from all disks",
+		Description: "Finishes earlier erasures, and removes everything that has been erased or deleted from the " +
+			"files of all core nodes. Responds when that is done, which can take minutes with much data. Each node " +
+			"also does this by itself every 12 hours.",
+	}, map[wire.Code]string{
+		wire.CodeNotAvailable: "this is an edge node; send the request to a core node",
+		wire.CodeNotReady:     "a shard or a node did not finish; repeat the request",
+	}, func(ctx context.Context, _ *struct{}) (PurgeDoc, error) { return purge(ctx, n) })
+}
+
+func purge(ctx context.Context, n *Node) (doc PurgeDoc, err error) {
+	if n.durable == nil {
+		return doc, api.Fail(wire.CodeNotAvailable, 0,
+			"this is an edge node, which stores no data; send the request to a core node")
+	}
+	ctx, cancel := context.WithTimeout(ctx, purgeTimeout)
+	defer cancel()
+	for round := 0; round <= settleRounds && err == nil; round++ {
+		err = settleShards(ctx, n, &link.Settle{Id: rand.Uint64(), Sweep: round == settleRounds})
+	}
+	switch {
+	case err != nil:
+	case n.members == nil:
+		doc.Nodes, err = []string{n.cfg.NodeName}, n.durable.Store.Purge(ctx)
+	default:
+		doc.Nodes, err = n.members.Purge(ctx)
+	}
+	if err != nil {
+		return doc, api.Fail(wire.CodeNotReady, 0, "the purge is incomplete: %v", err)
+	}
+	return doc, nil
+}
+
+// settleShards repeats a request to each shard until it has nothing more to do.
+func settleShards(ctx context.Context, n *Node, m *link.Settle) error {
+	var done [link.Shards]bool
+	var heard [link.Shards]time.Time
+	for left, began := link.Shards, time.Now(); ; {
+		for shard := range uint32(link.Shards) {
+			if done[shard] {
+				continue
+			}
+			ask := &link.Ask{App: auth.DefaultApp, What: &link.Ask_Settle{Settle: m}}
+			down, err := n.edge.Call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
+			switch answer := down.GetAnswer(); {
+			case answer.GetCode() == link.Code_BAD_REQUEST:
+				return errors.New("not all nodes are upgraded")
+			case err == nil && answer != nil && answer.Code == link.Code_OK:
+				if heard[shard], done[shard] = time.Now(), !answer.More; done[shard] {
+					left--
+				}
+			case min(time.Since(began), time.Since(heard[shard])) > silenceLimit:
+				return fmt.Errorf("shard %d has no leader, or cannot write", shard)
+			}
+		}
+		if left == 0 {
+			return nil
+		}
+		select {
+		case <-time.After(settlePoll):
+		case <-ctx.Done():
+			return fmt.Errorf("%d shards are still erasing", left)
+		}
+	}
+}
