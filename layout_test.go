@@ -58,7 +58,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"},
 	},
 	"actors/conversations": {
-		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire"},
+		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire", "node/config"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/lobby/seating": {
@@ -166,8 +166,11 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},
 	"edge/hub": {
-		module:     []string{"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/hub"},
-		thirdParty: []string{"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream"},
+		module: []string{"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/hub"},
+		thirdParty: []string{
+			"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",
+			"google.golang.org/protobuf",
+		},
 	},
 	"edge/watch": edgeFeature(),
 	"edge/rooms": edgeFeature("edge/watch"),

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"muster/actors/conversations"
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/directoryhost"
@@ -42,6 +43,8 @@ type Config struct {
 
 	// RoomDefaults are the settings of new persistent rooms, by kind.
 	RoomDefaults map[string]*wire.RoomSettings
+	// Quotas bound what clients can create.
+	Quotas conversations.Quotas
 	// RoomEvents are the kinds of persistent rooms whose entries are events; "*" selects all.
 	RoomEvents []string
 	// Pools are the matchmaking rules, by name.
@@ -99,7 +102,9 @@ func New(cfg Config) (_ *Node, err error) {
 		Linger: cmp.Or(cfg.Linger, 10*time.Second), Graph: cfg.Graph, Audit: cfg.Audit}
 	roomConfig := &occupancyhost.Config{
 		Room: cfg.Room, Channels: cfg.Channels, Webhooks: cfg.ChannelWebhooks, Active: &stats.Rooms}
-	chatConfig := &chathost.Config{Defaults: cfg.RoomDefaults, Events: cfg.RoomEvents, Push: cfg.Push}
+	quotas := cfg.Quotas.WithDefaults()
+	chatConfig := &chathost.Config{
+		Defaults: cfg.RoomDefaults, Events: cfg.RoomEvents, Push: cfg.Push, NamedUsers: quotas.NamedUsers}
 	lobbyConfig := &lobbyhost.Config{Launch: cfg.Launch, Stats: &stats.LobbyStats}
 	matchConfig := &matchhost.Config{Pools: cfg.Pools, HasEvents: chatConfig.HasEvents, Stats: &stats.TicketStats,
 		GroupViolations: &stats.Lobbies[lobby.BrokenGroup]}
@@ -113,7 +118,7 @@ func New(cfg Config) (_ *Node, err error) {
 		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms,
 			Chat:      chathost.New(s, chatConfig, rooms),
 			Directory: directoryhost.New(s, cfg.RoomDefaults, &stats.ListStats)})
-		conversationshost.Register(s, users, rooms)
+		conversationshost.Register(s, quotas, users, rooms)
 		notifyhost.Register(s, users, cfg.Push, n.pushReady)
 		matchhost.Register(s, matchConfig, users)
 		n.users[s.ID], n.rooms[s.ID], stats.Stats = users, rooms, s.Stats

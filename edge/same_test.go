@@ -13,6 +13,8 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/api"
+
+	"google.golang.org/protobuf/proto"
 )
 
 // recorder is a core to the HTTP API that keeps what it is told to do.
@@ -116,7 +118,11 @@ func TestSocketAndHTTPDoTheSame(t *testing.T) {
 				defer k.core.mu.Unlock()
 				var acts []*link.Act
 				for _, m := range slices.DeleteFunc(k.core.ups, func(m *link.Up) bool { return m.GetAct() == nil }) {
-					acts = append(acts, m.GetAct())
+					act := proto.CloneOf(m.GetAct())
+					if wait := act.GetNotifyWhen(); wait != nil {
+						wait.Client = !wait.Client // only a client's has it, because its quota spares the backend
+					}
+					acts = append(acts, act)
 				}
 				equal(t, "over the socket", asks(acts), asks(r.acts))
 			})

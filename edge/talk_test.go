@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"muster/actors/chat"
+	"muster/actors/conversations"
 	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/request"
@@ -90,13 +90,15 @@ func conversing(w *world, token string) *client {
 
 // Who does not want to be added by somebody is in no entry and has no new conversation, and nobody is told why.
 func TestConsentToBeAdded(t *testing.T) {
-	talking(t, func(t *testing.T, w *world) {
+	withQuotas(t, conversations.Quotas{Conversations: 3, FromStrangers: 1}, func(t *testing.T, w *world) {
 		ann, bob, cat, dan := user(w, "ann"), conversing(w, "bob"), conversing(w, "cat"), user(w, "dan")
 		bob.asks(`"block":{"add":["ann"]}`)
 		cat.asks(`"audience":{"add":{"rule":"contacts"}}`)
-		for i := range chat.MaxConversations {
+		for i := range 3 {
 			w.backend(`"room.create":{"room":"x:%d","members":["dan"]}`, i)
 		}
+		stranger := user(w, "stranger")
+		closing := stranger.createRoom(`"kind":"x","members":["dan"]`)
 		create := `"room.create":{"kind":"team",$id,"members":["bob","cat","dan","eve"],"settings":{"join":"friends"}}`
 		room := `"room":"` + ann.asks(create, `"members":2`).GetRoomCreate().GetRoom() + `"`
 		add := `"room.add":{` + room + `,"users":["bob","cat","dan"]}`
@@ -105,13 +107,13 @@ func TestConsentToBeAdded(t *testing.T) {
 		bob.heard(time.Second, "!team:")
 		dan.asks(`"room.create":{"kind":"team",$id}`, "LIMIT_EXCEEDED")
 		ann.asks(`"send":{"user":"dan",$id,"body":1}`, "LIMIT_EXCEEDED")
-		if w.backend(`"room.create":{"room":"x:more","members":["dan"]}`) != nil {
-			t.Error("the application is not told of a limit")
+		if w.backend(`"room.create":{"room":"x:more","members":["dan"]}`) == nil {
+			t.Error("the quota binds the backend")
 		}
 
 		ann.asks(`"contact":{"user":"cat","action":"subscribe"}`)
 		cat.asks(`"contact":{"user":"ann","action":"approve"}`)
-		w.backend(`"room.set":{"room":"x:0","settings":{"closed":true}}`) // which counts for no limit
+		stranger.asks(`"room.set":{` + closing + `,"settings":{"closed":true}}`) // which counts for no limit
 		ann.asks(add, `"members":4`)
 
 		zoe := user(w, "zoe")

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"time"
 
+	"muster/actors/conversations"
 	"muster/actors/presence"
 	"muster/edge"
 
@@ -108,8 +109,9 @@ type Config struct {
 
 	GhostAudit time.Duration `name:"ghost-audit" topic:"observability" default:"5m" min:"0s" max:"24h" help:"Interval between ghost audits, which compare the users shown as online with the open connections. 0s disables them."`
 
-	User presence.Limits
-	Edge edge.Limits
+	User   presence.Limits
+	Quotas conversations.Quotas
+	Edge   edge.Limits
 
 	Audit     string `name:"audit" default:"" path:"true" hidden:"true" help:"File to which a JSON line is appended for each published entry, before the sender gets a reply. Used by muster chaos."`
 	ClockFile string `name:"clock-file" default:"" path:"true" hidden:"true" help:"File containing a duration that is added to the system clock."`

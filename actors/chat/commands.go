@@ -112,7 +112,7 @@ func (s *Step) Execute() kernel.Reply {
 	if r := s.Authorize(me, s.command.access, s.command.rules...); !r.OK() {
 		return r
 	}
-	return s.command.handle(s, me)
+	return handleWithinQuota(s, me)
 }
 
 // Authorize returns the first rejection from an access check and some rules.

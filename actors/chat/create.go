@@ -40,9 +40,14 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 		return user == s.In.User || s.LacksConsent(user)
 	})
 	var r kernel.Reply
-	if s.LacksConsent(s.In.User) {
+	switch lobby := s.room.IsLobby(); {
+	case lobby && s.Env.LobbiesExhausted:
+		r = RejectCreation("lobbies")
+	case !lobby && s.Env.RoomsExhausted:
+		r = RejectCreation("rooms")
+	case s.LacksConsent(s.In.User):
 		r = RejectFullList()
-	} else if m.Document != nil {
+	case m.Document != nil:
 		r = s.patchDocument(m.Document, s.rank(&schema.Member{Role: schema.Owner}))
 	}
 	if r.OK() {
@@ -53,6 +58,7 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 		s.Out, *s.Effects = kernel.Output{}, Effects{}
 		return r
 	}
+	chargeCreator(s)
 	if s.Out.Wait { // their seats are pending
 		owner, others = nil, nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
+	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -33,11 +34,16 @@ func (s *Step) missingPeer(me *schema.Member) string {
 	return cmp.Or(s.In.Command.GetSend().User, me.Peer)
 }
 
+// undoneMessages is about how many messages it takes to open a direct room and discard it again.
+const undoneMessages = 8
+
 // openDirectRoom creates the caller's direct room with a peer, or adds a user again who was erased. The command waits
 // for the answers of both conversation lists.
 func (s *Step) openDirectRoom(peer string) kernel.Reply {
 	if s.In.Resumed { // one of the lists has rejected the room
-		return RejectFullList()
+		s.Out.LaterMessages = undoneMessages
+		return kernel.Reject(core.Limit, "one of the users has too many conversations, or the sender has created too "+
+			"many rooms")
 	}
 	users := []string{s.In.User, peer}
 	if r := s.CheckAdmission(users); !r.OK() {
@@ -45,6 +51,7 @@ func (s *Step) openDirectRoom(peer string) kernel.Reply {
 	}
 	if !s.room.Exists() {
 		s.initialize(nil)
+		chargeCreator(s)
 	}
 	for i, user := range users {
 		m := s.Member(user)
@@ -71,27 +78,47 @@ func directMembers(s *Step) (users []string) {
 
 // isConcealed reports whether a member must not know of the room yet, because their peer opened it while blocked.
 func (r *Room) isConcealed(m *schema.Member) bool {
-	return m.LeftOutOfList() && r.head.LastMessage < m.Since
+	return m.LeftOutOfList() && r.head.LastMessage < m.Since && m.SentAt == 0
 }
 
 // relistDirectRoom adds a direct room to the lists that lack it, for the users who will see the caller's next message.
-// It reports whether there are any. The message must then wait, because a full list rejects the room.
-func relistDirectRoom(s *Step, me *schema.Member, blocked bool) (wait bool) {
+// The message must wait for those lists, and is rejected if one of them is full.
+func relistDirectRoom(s *Step, me *schema.Member, blocked bool) (wait bool, _ kernel.Reply) {
 	if !s.room.isDirect() {
-		return false
+		return false, kernel.Reply{}
 	}
+	// A scheduled message does not resume. It is delivered again after a few seconds.
+	rejected := (s.In.Resumed || s.In.Command == nil) && s.Now-s.room.rejectedAt < 5000
 	users := []string{s.In.User, me.Peer}
 	if s.In.User == "" {
 		users = directMembers(s)
 	}
 	for _, user := range users {
 		if m := s.Member(user); m.Unlisted && m.IsMember() && (m == me || !blocked) {
+			if rejected {
+				return false, RejectFullList()
+			}
 			m.Unlisted, m.BlocksKnown, wait = false, false, true
 			s.Write(schema.MemberRow(user), m)
 			s.updateList(user, m)
 		}
 	}
-	return wait
+	return wait || me.Peer != "" && !me.BlocksKnown, kernel.Reply{}
+}
+
+// unlistDirectRoom removes a direct room from the caller's conversation list, until the next message. They remain a
+// member, so the peer notices nothing and the history stays.
+func unlistDirectRoom(s *Step, me *schema.Member) {
+	if s.Out.Wait = !me.BlocksKnown; s.Out.Wait || me.Unlisted { // their list has not answered yet
+		return
+	}
+	user := s.In.User
+	if me.Unlisted = true; me.Notified != 0 {
+		s.sendToNotifier(user, s.newScanner().Report(user, me, 0, nil))
+	}
+	s.Write(schema.MemberRow(user), me)
+	s.updateList(user, me)
+	s.publish(&wire.Push{Conversations: []*wire.Conversation{{Room: s.room.id, Gone: true}}}, user)
 }
 
 // isBlocked reports whether the caller's peer has blocked them, and whether the room knows that yet.

@@ -24,7 +24,7 @@
 //	schema/                     the rows and messages
 //	room.go, step.go            a room, and one input to it
 //	commands.go, access.go      the command registry; who may do what
-//	limits.go, dedupe.go        limits; client IDs
+//	limits.go, dedupe.go        limits and quotas; client IDs
 //	create.go, end.go           creating and ending a room
 //	state.go, history/          returning state and history
 //	send.go, edit.go            sending, editing and deleting messages

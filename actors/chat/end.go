@@ -104,7 +104,10 @@ func (s *Step) releaseMembers() {
 	for at, m := range schema.ScanMembers(s.Rows, "") {
 		m.Role = schema.NoRole
 		s.Write(at, nil)
-		s.sendToList(at.ID, &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true})
+		ended := &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true}
+		if s.sendToList(at.ID, ended); m.Creator && s.head.Ephemeral {
+			reportToCreator(s, at.ID, ended)
+		}
 		s.updateNotifier(at.ID, m)
 		if n++; n == listsPerStep {
 			break

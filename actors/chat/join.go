@@ -15,7 +15,7 @@ func init() {
 		Access: func(s *Step, me *schema.Member) bool {
 			return s.room.Exists() && (me.IsMember() || me.Asking || s.isExpected(s.In.User))
 		},
-		Rules: []Rule{NotDirect}, Handle: handleQuit,
+		Handle: handleQuit,
 	})
 }
 
@@ -62,8 +62,12 @@ func (s *Step) requestToJoin(me *schema.Member) kernel.Reply {
 	return kernel.Reply{}
 }
 
-// handleQuit ends the caller's membership, or withdraws their request to join.
-func handleQuit(s *Step, _ *schema.Member, _ *wire.RoomQuit) kernel.Reply {
-	s.LogMembers(s.RemoveMember(s.In.User))
+// handleQuit ends the caller's membership, or withdraws their request to join. A direct room keeps its members.
+func handleQuit(s *Step, me *schema.Member, _ *wire.RoomQuit) kernel.Reply {
+	if s.room.isDirect() {
+		unlistDirectRoom(s, me)
+	} else {
+		s.LogMembers(s.RemoveMember(s.In.User))
+	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomQuit{RoomQuit: &wire.Empty{}}}}
 }

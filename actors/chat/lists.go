@@ -7,15 +7,12 @@ import (
 	"muster/clients/wire"
 )
 
-// MaxConversations is the number of rooms that a user's conversation list can hold.
-const MaxConversations = 1000
-
 // listsPerStep is the number of conversation lists that one step notifies of a change that concerns all members.
 const listsPerStep = 500
 
 // RejectFullList is the reply if a user's conversation list is full.
 func RejectFullList() kernel.Reply {
-	return kernel.Reject(core.Limit, "a user can have at most %d conversations", MaxConversations)
+	return kernel.Reject(core.Limit, "the user has too many conversations")
 }
 
 // IndexEntry records whether an ephemeral lobby names a user. Such a lobby sends nothing to conversation lists, so its
@@ -60,10 +57,18 @@ func (s *Step) sendScheduled(m *schema.Scheduled) {
 	}
 }
 
-// handleRejected removes a new member whose conversation list turned out to be full.
+// handleRejected undoes a membership that the user's conversation list has rejected because of a quota.
 func (s *Step) handleRejected(rejected *kernel.Message) {
 	m, _ := rejected.Body.(*schema.Message)
-	if user := rejected.To.User; s.room.Exists() && m.GetMember() && s.Member(user).IsMember() {
+	user := rejected.To.User
+	switch member := s.Member(user); {
+	case !s.room.Exists() || !m.GetMember() || !member.IsMember():
+	case s.room.isDirect() && s.head.Offset == 1: // its first message is rejected, so it must leave nothing behind
+		s.Discard()
+	case s.room.isDirect() && (member.Since <= s.head.LastMessage || member.SentAt != 0): // the history stays theirs
+		member.Unlisted, member.BlocksKnown, s.room.rejectedAt = true, true, s.Now
+		s.Write(schema.MemberRow(user), member)
+	default:
 		s.LogMembers(s.RemoveMember(user))
 	}
 }
@@ -80,11 +85,22 @@ func (s *Step) sendToList(user string, m *schema.Message) {
 
 // updateList notifies a user's list of whether the room belongs in it. If not, the list still records that the room
 // names the user.
-func (s *Step) updateList(user string, m *schema.Member) {
+func (s *Step) updateList(user string, m *schema.Member) { s.sendToList(user, listUpdate(s, m)) }
+
+// listUpdate returns the message of updateList. For a user who has just become a member, and in a direct room, it names
+// the caller, whose quota the conversation counts towards.
+func listUpdate(s *Step, m *schema.Member) *schema.Message {
 	listed := m.IsMember() && !s.room.settings.GetClosed() && !m.LeftOutOfList()
-	s.sendToList(user, &schema.Message{
-		What: &schema.Message_Member{Member: listed}, Peer: m.Peer, UnlessBlocked: m.Unlisted,
-	})
+	update := &schema.Message{What: &schema.Message_Member{Member: listed}, Peer: m.Peer, UnlessBlocked: m.Unlisted}
+	if m.IsMember() && (m.Since > s.head.Offset || s.room.isDirect()) {
+		update.AddedBy, update.ByBackend = s.In.User, s.In.Backend
+	}
+	if m.Creator && s.room.IsLobby() {
+		update.Created = schema.Creation_CREATED_LOBBY
+	} else if m.Creator {
+		update.Created = schema.Creation_CREATED_ROOM
+	}
+	return update
 }
 
 // updateAllLists notifies the next batch of members' lists that the room was closed or reopened.

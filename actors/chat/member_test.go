@@ -139,7 +139,6 @@ func TestRoomOfTwoKeepsItsMembers(t *testing.T) {
 	w.ask("ann", &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{User: "bob", ClientId: "1", Body: `1`}}})
 	for what, r := range map[string]kernel.Reply{
 		"added": w.add("", "", "zoe"), "made owner": w.add("ann", "owner", "ann"), "removed": w.remove("", true, "bob"),
-		"quit": w.quit("bob"),
 		"joined": Restore(w.id, w.rows, 1).Step(w.now,
 			&kernel.Input{Caller: kernel.Caller{User: "zoe", Backend: true}, Command: &wire.Command{
 				Method: &wire.Command_RoomJoin{RoomJoin: &wire.RoomJoin{}}}}, w.rows).Reply,
@@ -147,5 +146,8 @@ func TestRoomOfTwoKeepsItsMembers(t *testing.T) {
 		if r.Code != core.Denied {
 			t.Errorf("%s: %v", what, r)
 		}
+	}
+	if r := w.quit("bob"); !r.OK() || Restore(w.id, w.rows, 1).head.Members != 2 {
+		t.Errorf("quit must only remove the conversation: %v", r)
 	}
 }

@@ -110,7 +110,8 @@ func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (cha
 		if before == role && m.BannedUntil == bannedUntil && !m.Asking {
 			continue
 		}
-		if m.Asking {
+		asked := m.Asking
+		if asked {
 			s.head.JoinRequests--
 			s.WriteHead()
 		}
@@ -123,7 +124,11 @@ func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (cha
 			s.Effects.Revoked = append(s.Effects.Revoked, user)
 		}
 		if before == schema.NoRole || role == schema.NoRole {
-			s.updateList(user, m)
+			update := listUpdate(s, m)
+			if asked && role != schema.NoRole { // it was the user's own wish
+				update.AddedBy = user
+			}
+			s.sendToList(user, update)
 			s.updateNotifier(user, m)
 		}
 		if before != role {

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"muster/actors/chat/schema"
@@ -13,6 +14,9 @@ const (
 	trimsPerTimer = 200
 	trimsPerSend  = 4
 )
+
+// trimDelay is how long a log may exceed keep_bytes before a timer trims it, in ms.
+const trimDelay = 1000
 
 func (r *Room) keepMs() int64 {
 	return int64(cmp.Or(r.settings.GetKeepMs(), uint64(limits.KeepFor.Milliseconds())))
@@ -39,6 +43,40 @@ func (s *Step) trimLog(n uint64) (next int64) {
 		h.First, h.Trimmed, h.Bytes = at.Offset+1, e.Message.Count, h.Bytes-min(h.Bytes, e.Size())
 	}
 	return 0
+}
+
+// enforceKeepBytes is the gate for the size of the log. It counts the real size of every entry that the step has
+// written, whichever feature wrote it, and schedules a trim if the log has become too large.
+func enforceKeepBytes(s *Step) {
+	if len(s.Out.Writes) == 0 || !s.room.Exists() {
+		return
+	}
+	h, before, soon := s.head, s.head.Bytes, s.Now+trimDelay
+	var done map[uint64]bool // the last write of an entry counts; most steps have one, and need no map
+	last := uint64(0)
+	for _, p := range slices.Backward(s.Out.Writes) {
+		if p.Kind != schema.OfEntry || p.Offset == last || done[p.Offset] {
+			continue
+		}
+		if last != 0 && done == nil {
+			done = map[uint64]bool{last: true}
+		}
+		if last = p.Offset; done != nil {
+			done[last] = true
+		}
+		if e, ok := p.Value.(*schema.Entry); ok {
+			h.Bytes -= min(h.Bytes, uint64(e.ExtraBytes))
+			e.ExtraBytes = e.MeasureExtra()
+			h.Bytes += uint64(e.ExtraBytes)
+		}
+	}
+	overfull := h.Bytes > s.room.keepBytes() && h.First <= h.Offset && h.MaintenanceAt > soon
+	if overfull {
+		h.MaintenanceAt = soon
+	}
+	if overfull || h.Bytes != before {
+		s.WriteHead()
+	}
 }
 
 // trimOnSend trims a few entries with each new message, so that a full log does not grow however busy the room is.

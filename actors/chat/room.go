@@ -29,6 +29,8 @@ type Room struct {
 	preview  *wire.RoomMessage         // the last message without its body, or nil; replaced but never modified
 	receipts receipts.Tracker
 	idle     kernel.IdleTimer
+
+	rejectedAt int64 // in a direct room: when a conversation list last refused to take it back, in Unix ms
 }
 
 // Restore reads a room from its rows. The generation counts how often its shard is known to have lost history.

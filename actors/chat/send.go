@@ -34,9 +34,13 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		return r
 	}
 	blocked, known := s.isBlocked(me)
-	if !known || relistDirectRoom(s, me, blocked) {
+	if !known {
 		s.Out.Wait = true
 		return kernel.Reply{}
+	}
+	if wait, r := relistDirectRoom(s, me, blocked); wait || !r.OK() {
+		s.Out.Wait = wait
+		return r
 	}
 	h, onlyFor := s.head, ""
 	readMoved := m.Read != 0 && me.IsMember() && !h.Ephemeral && unread.MarkRead(h, me, s.Rows, m.Read)
@@ -58,7 +62,7 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	}, onlyFor)
 	if m.Open {
 		h.Streams = append(h.Streams, &schema.Stream{
-			Offset: h.Offset, EndsAt: s.Now + limits.StreamSilence.Milliseconds(),
+			Offset: h.Offset, EndsAt: s.Now + limits.StreamSilence.Milliseconds(), Author: streamAuthor(s),
 		})
 	}
 	if !blocked {
@@ -80,8 +84,9 @@ func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	}
 	moderator, wait := s.HasRole(me, schema.Moderator), me.SentAt+int64(s.room.settings.GetSlowMs())-s.Now
 	switch {
-	case m.Open && len(s.head.Streams) >= limits.OpenStreams:
-		return kernel.Reject(core.Limit, "a room can have at most %d open streamed messages", limits.OpenStreams)
+	case m.Open && !canOpenStream(s, me):
+		return kernel.Reject(core.Limit, "a sender can have at most %d open streamed messages in a room, and all "+
+			"users together %d", limits.OpenStreams, limits.UserStreams)
 	case m.ReplyTo > s.head.Offset:
 		return rejectNoMessage("send.reply_to")
 	case s.head.Members > limits.MentionAll && !moderator && slices.Contains(m.Mentions, schema.MentionAll):

@@ -86,6 +86,7 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 	if wasClosed != s.room.settings.GetClosed() {
 		s.head.ListCursor = "\x00"
 		s.updateAllLists()
+		s.Out.LaterMessages = max(int(s.head.Members)-listsPerStep, 0)
 	}
 	return change
 }
@@ -100,6 +101,7 @@ func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 		// The built-in size limit would delete history that is meant to be kept forever.
 		change.KeepBytes = new(cmp.Or(defaults.GetKeepBytes(), wire.NoEnd))
 	}
+	trackTimeouts(s, change.GetLobby())
 	wire.ChangeSettings(current, change)
 	s.Write(schema.SettingsRow(), current)
 	return change

@@ -21,6 +21,11 @@ type Env struct {
 	Pages     int                // the number of rooms whose history pages share one reply
 	Defaults  *wire.RoomSettings // the default settings for the room's kind
 	Push      bool               // push notifications are enabled
+
+	NamedUsers       int    // the limit of Member.Named; 0 for none
+	RoomsExhausted   bool   // the caller's clients may create no more rooms
+	LobbiesExhausted bool   // or no more lobbies
+	Creator          string // the user who causes a creation that has no caller, as in a quick join
 }
 
 // Effects is a room's Output.Effects.
@@ -92,6 +97,7 @@ func (s *Step) Run() {
 // Finish completes Out with the timer and the new entries. extensionTimer is when the extension needs a timer, in Unix
 // ms, or 0.
 func (s *Step) Finish(extensionTimer int64) {
+	enforceKeepBytes(s)
 	s.setTimer(extensionTimer)
 	first := s.firstPublish[:0]
 	switch {

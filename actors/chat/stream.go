@@ -67,6 +67,31 @@ func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Append{Append: reply}}}
 }
 
+// streamAuthor returns Stream.Author for a stream that the caller opens.
+func streamAuthor(s *Step) uint32 {
+	if s.In.Backend {
+		return 0
+	}
+	return s.memberNumber(s.In.User)
+}
+
+// canOpenStream reports whether the caller is within the limits on open streams. Users cannot use up the backend's.
+func canOpenStream(s *Step, me *schema.Member) bool {
+	ofBackend, ofCaller := 0, 0
+	for _, stream := range s.head.Streams {
+		switch stream.Author {
+		case 0:
+			ofBackend++
+		case me.Number:
+			ofCaller++
+		}
+	}
+	if s.In.Backend {
+		return ofBackend < limits.OpenStreams
+	}
+	return ofCaller < limits.OpenStreams && len(s.head.Streams)-ofBackend < limits.UserStreams
+}
+
 // newText returns the part of a chunk that extends the text.
 func newText(text string, m *wire.Append) (string, kernel.Reply) {
 	if m.At > uint64(len(text)) {

@@ -6,7 +6,8 @@
 //
 // # Reading order
 //
-//	conversations.proto  the row of a conversation
+//	conversations.proto  the rows
 //	list.go              the actor, memberships and settings
+//	quotas.go            how many rooms a user can have, be added to and create
 //	scheduled.go         scheduled messages
 package conversations

@@ -24,6 +24,11 @@ type Env struct {
 	Blocks func(other string) bool
 	// ErasedAt is when the user was erased, in Unix ms, if that was recently. Otherwise it is 0.
 	ErasedAt int64
+	// IsContact reports whether the user has approved another user. It is false while AwaitsContacts is true, which
+	// starts fetching the contacts from a backend that keeps them.
+	IsContact      func(other string) bool
+	AwaitsContacts func() bool
+	Quotas         *Quotas
 }
 
 // Effects is a list's Output.Effects.
@@ -35,6 +40,7 @@ type Effects struct {
 const (
 	OfConversation = 'c' // by room
 	OfLeft         = 'l' // by room: the room is not in the list, but it still names the user
+	OfCreated      = 'o' // by room: the user created the room, and it has not ended
 	OfScheduled    = 'q' // by client ID
 )
 
@@ -57,16 +63,6 @@ func Find(rows core.Rows, room string) *wire.ConversationSettings {
 // RefersTo reports whether a room has reported to a user's list, whether or not it is in the list now.
 func RefersTo(rows core.Rows, room string) bool {
 	return Find(rows, room) != nil || rows.Get(core.Row{Kind: OfLeft, ID: room}, &Conversation{})
-}
-
-// IsFull reports whether a list has reached chat.MaxConversations.
-func IsFull(rows core.Rows) bool {
-	n := 0
-	rows.Each(conversationRow(""), conversationRow("\xff"), func(core.Row, func(proto.Message)) bool {
-		n++
-		return true
-	})
-	return n >= chat.MaxConversations
 }
 
 // list holds nothing in memory. A room has at most one of the rows OfConversation and OfLeft.
@@ -95,7 +91,7 @@ func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel
 	case m.GetFailed() != nil:
 		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
 	case membership:
-		out.Reply = updateMembership(now, in, m, rows, &out)
+		out.Reply = l.updateMembership(now, in, m, rows, &out)
 	default:
 		out.Reply = kernel.Reject(core.BadRequest, "unknown command")
 	}
@@ -125,30 +121,59 @@ func listConversations(rows core.Rows) kernel.Reply {
 
 // updateMembership adds or removes the room that sent a message. A direct room learns in return whether the user has
 // blocked their peer.
-func updateMembership(
+func (l *list) updateMembership(
 	now time.Time, in *kernel.Input, m *schema.Message, rows core.Rows, out *kernel.Output,
 ) kernel.Reply {
-	room, blocks := in.From, kernel.EnvOf[Env](in).Blocks
-	blocksPeer := m.Peer != "" && blocks != nil && blocks(m.Peer)
-	switch listed := Find(rows, room) != nil; {
+	room, env := in.From, kernel.EnvOf[Env](in)
+	blocksPeer := m.Peer != "" && env.Blocks != nil && env.Blocks(m.Peer)
+	writes, admitted := env.Quotas.countCreated(room, m, rows)
+	if !admitted {
+		return chat.RejectCreation("rooms")
+	}
+	switch c, listed := l.readConversation(room, m, env, rows); {
 	case m.GetMember() && listed:
 	case !m.GetMember():
-		if out.Writes = append(out.Writes, IndexWrite(room, !m.Ended)); listed {
-			out.Writes = append(out.Writes, core.Put{Row: conversationRow(room)})
+		left := IndexWrite(room, !m.Ended)
+		if !m.Ended {
+			left.Value = &Conversation{Origin: c.Origin} // for a closed room that reopens
 		}
-	case IsFull(rows):
+		if writes = append(writes, left); listed {
+			writes = append(writes, core.Put{Row: conversationRow(room)})
+		}
+	case !env.Quotas.Admit(rows, c.Origin):
+		if c.Origin.GetStranger() && env.AwaitsContacts() {
+			out.Redeliver = true
+			return kernel.Reply{}
+		}
 		return chat.RejectFullList()
 	case m.UnlessBlocked && blocksPeer: // after the limit, so that the sender gets the same answer as without a block
-		out.Writes = append(out.Writes, IndexWrite(room, true))
+		writes = append(writes, IndexWrite(room, true))
 	default:
-		c := &Conversation{Since: now.UnixMilli(), Settings: &wire.ConversationSettings{}}
-		out.Writes = append(out.Writes, core.Put{Row: conversationRow(room), Value: c}, IndexWrite(room, false))
+		c.Since, c.Settings = now.UnixMilli(), &wire.ConversationSettings{}
+		writes = append(writes, core.Put{Row: conversationRow(room), Value: c}, IndexWrite(room, false))
 		out.Effects = &Effects{Joined: room}
 	}
-	if m.GetMember() && m.Peer != "" {
+	if out.Writes = append(out.Writes, writes...); m.GetMember() && m.Peer != "" {
 		out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_Blocks{Blocks: blocksPeer}})
 	}
 	return kernel.Reply{}
+}
+
+// readConversation returns a room's row, and whether the room is in the list. Otherwise the row has the origin that the
+// message names, or else the one that the room had before.
+func (l *list) readConversation(room string, m *schema.Message, env *Env, rows core.Rows) (*Conversation, bool) {
+	c := &Conversation{}
+	switch {
+	case rows.Get(conversationRow(room), c):
+		return c, true
+	case m.ByBackend:
+		c.Origin = &Origin{Backend: true}
+	case m.AddedBy != "":
+		c.Origin = NewOrigin(l.user, m.AddedBy, env.IsContact)
+	case !m.Ended:
+		rows.Get(core.Row{Kind: OfLeft, ID: room}, c)
+	}
+	return c, false
 }
 
 // changeSettings updates the user's settings for a conversation and publishes them to all of their devices.

@@ -2,7 +2,10 @@ package conversations
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -15,9 +18,10 @@ import (
 )
 
 const (
-	maxScheduled = 100
+	maxScheduled = wire.MaxScheduled
 	maxAhead     = 366 * 24 * time.Hour
 	sendsPerStep = 16 // keeps a step within one proposal
+	pageBytes    = 256 << 10
 )
 
 // schedule holds a user's scheduled messages for one step. When a message is due, the list removes it and sends it to
@@ -50,8 +54,9 @@ func withSchedule(now time.Time, rows core.Rows, out *kernel.Output, handle func
 
 // sortByDue sorts the messages and returns when the first one is due, or 0.
 func (s *schedule) sortByDue() int64 {
-	slices.SortStableFunc(s.messages, func(a, b *schema.Scheduled) int {
-		return cmp.Compare(a.Message.Send.Due, b.Message.Send.Due)
+	slices.SortFunc(s.messages, func(a, b *schema.Scheduled) int {
+		first, second := a.Message.Send, b.Message.Send
+		return cmp.Or(cmp.Compare(first.Due, second.Due), cmp.Compare(first.ClientId, second.ClientId))
 	})
 	for _, m := range s.messages {
 		if m.Message.Failed == "" {
@@ -108,7 +113,10 @@ func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
 	i := slices.IndexFunc(s.messages, func(other *schema.Scheduled) bool {
 		return other.Message.Send.ClientId == m.ClientId && other.Message.Send.Room == m.Room
 	})
+	afterDue, afterID, validCursor := parseCursor(m.After)
 	switch {
+	case !validCursor:
+		return kernel.Reject(core.BadRequest, "scheduled.after: must be the next value of an earlier page")
 	case m.ClientId == "":
 	case i < 0:
 		return kernel.Reject(core.NotFound, "scheduled.client_id: no such message; it may have been sent or cancelled")
@@ -125,13 +133,29 @@ func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
 		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send}, Backend: in.Backend})
 		s.sortByDue()
 	}
-	reply := &wire.ScheduledReply{}
+	// Clients from before paging send neither field, and would take one page for the whole list.
+	reply, paged, bytes := &wire.ScheduledReply{}, m.Limit != 0 || m.After != "", 0
 	for _, other := range s.messages {
-		if m.Room == "" || m.Room == other.Message.Send.Room {
-			reply.Messages = append(reply.Messages, other.Message)
+		send := other.Message.Send
+		if m.Room != "" && m.Room != send.Room ||
+			cmp.Or(cmp.Compare(send.Due, afterDue), cmp.Compare(send.ClientId, afterID)) <= 0 {
+			continue
 		}
+		if n := len(reply.Messages); paged && (n == int(cmp.Or(m.Limit, maxScheduled)) || bytes >= pageBytes) {
+			last := reply.Messages[n-1].Send
+			reply.Next = fmt.Sprint(last.Due, ".", last.ClientId)
+			break
+		}
+		reply.Messages, bytes = append(reply.Messages, other.Message), bytes+proto.Size(other.Message)
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Scheduled{Scheduled: reply}}}
+}
+
+// parseCursor returns the position of the last message on the previous page. An empty cursor precedes all messages.
+func parseCursor(cursor string) (due uint64, clientID string, ok bool) {
+	number, clientID, _ := strings.Cut(cursor, ".")
+	due, err := strconv.ParseUint(number, 10, 64)
+	return due, clientID, cursor == "" || err == nil && clientID != ""
 }
 
 // sendDue sends the messages that are due to their rooms.

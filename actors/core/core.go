@@ -4,6 +4,7 @@ package core
 
 import (
 	"cmp"
+	"hash/fnv"
 	"time"
 )
 
@@ -160,6 +161,13 @@ const (
 	Elsewhere  Code = 24
 	WrongBuild Code = 25
 )
+
+// Hash stands for a user in a row that an erasure of that user does not visit. It is stored, so it never changes.
+func Hash(user string) uint64 {
+	h := fnv.New64a()
+	h.Write([]byte(user))
+	return h.Sum64()
+}
 
 // Earlier is the earlier of two times; 0 is never.
 func Earlier(a, b int64) int64 {

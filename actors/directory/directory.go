@@ -24,6 +24,9 @@ const (
 	// Pages look at one lobby in so much time at most, and save up for a second. Users and rooms of the shard wait
 	// for them, about a quarter of that time.
 	visit = 500 * time.Nanosecond
+
+	comparisonsPerVisit = 3 // so many cost as much as a visit
+	visitsPerWork       = 4 // see link.WorkPerCommand
 )
 
 // Directory is the lists of one shard. It is not safe for concurrent use.
@@ -35,6 +38,7 @@ type Directory struct {
 	owed    time.Duration // what pages have taken of the time to come, …
 	paged   time.Time     // … as of then
 	beats   int
+	visits  int // since the last TakeWork
 }
 
 // source is a shard that announces.
@@ -216,13 +220,27 @@ func (d *Directory) Page(now time.Time, app string, m *wire.LobbyList) (_ *wire.
 		return nil, false, Refusal{core.Busy, "too many different lobby lists are being requested"}
 	}
 	lobbies, visits := l.candidates(q, false)
-	d.owed += visit * time.Duration(visits)
 	result := q.Page(lobbies)
+	d.owed += visit * time.Duration(d.countVisits(q, visits))
 	if l.pages == nil || len(l.pages) == maxPages {
 		l.pages = map[string]page{}
 	}
 	l.pages[string(asked)] = page{result, l.changes, now}
 	return result, true, Refusal{}
+}
+
+// countVisits records what a query has cost, and returns that as a number of visits.
+func (d *Directory) countVisits(q *query.Query, lobbies int) int {
+	visits := lobbies + q.Comparisons/comparisonsPerVisit
+	d.visits += visits
+	return visits
+}
+
+// TakeWork returns the work of the queries since the last call, so that it can be charged to their sender.
+func (d *Directory) TakeWork() uint32 {
+	work := d.visits / visitsPerWork
+	d.visits = 0
+	return uint32(work)
 }
 
 // Refusal says why there is no answer. The zero value says that there is one.

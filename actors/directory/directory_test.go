@@ -221,7 +221,7 @@ func TestIndexesFindTheSame(t *testing.T) {
 		value, l := values[r.IntN(6)], w.listOf("app", "game")
 		indexed := l.indexes["public."+key] != nil
 		found := ask("=", value)
-		if visits := int(w.owed / visit); indexed && visits != int(found.Total) {
+		if visits := int(w.owed / visit); indexed && visits != int(found.Total+found.Total/comparisonsPerVisit) {
 			t.Fatalf("step %d: %d lobbies are looked at for %d", i, visits, found.Total)
 		}
 		if want := ask("in", "["+value+"]"); !proto.Equal(found, want) {

@@ -50,8 +50,9 @@ func (d *Directory) Pick(now time.Time, s *Seeker) (room string, _ Refusal) {
 	l.release(s.User)
 	var best *query.Lobby
 	if !makes || len(s.Refused) < makeAfter {
-		lobbies, _ := l.candidates(q, makes)
+		lobbies, visits := l.candidates(q, makes)
 		best = q.First(lobbies, func(lobby *query.Lobby) bool { return s.fits(l.byRoom[lobby.Room]) })
+		d.countVisits(q, visits)
 	}
 	switch {
 	case best != nil:
@@ -70,7 +71,7 @@ func (d *Directory) Pick(now time.Time, s *Seeker) (room string, _ Refusal) {
 
 // fits reports that a lobby would give the seeker a seat, after those that are promised.
 func (s *Seeker) fits(e *entry) bool {
-	return e.left(s.Join.Type) > 0 && !e.Ask && (e.Build == "" || e.Build == s.Join.Build) &&
+	return e.left(s.Join.Type) > 0 && !e.Ask && !e.Unattended && (e.Build == "" || e.Build == s.Join.Build) &&
 		!slices.Contains(s.Refused, e.Room)
 }
 

@@ -64,6 +64,8 @@ type Output struct {
 	Redeliver  bool // Input.Message is only partly handled: do not acknowledge it
 	Unfinished bool // a deletion in batches has more to do: repeat the input as soon as the shard has capacity
 
+	LaterMessages int // how many messages later steps will send because of this one; they are charged to its caller
+
 	Effects any // what the shard must do for only this kind of actor; see EffectsOf
 }
 

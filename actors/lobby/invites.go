@@ -59,8 +59,12 @@ func (s *step) handleInvite(m *wire.LobbyInvite) kernel.Reply {
 	}
 	users, r := s.eligibleGuests(m.Users)
 	until := s.chat.Now + int64(cmp.Or(m.TtlMs, defaultInviteMs))
+	inviter := uint64(0)
+	if !s.callerHas(schema.Moderator) {
+		inviter = core.Hash(s.caller())
+	}
 	if r.OK() {
-		r = s.annotateFull(seats.Invite(users, m.Type, until, m.Hold))
+		r = s.annotateFull(seats.Invite(users, m.Type, until, m.Hold, inviter))
 	}
 	if !r.OK() {
 		return r

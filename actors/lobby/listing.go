@@ -71,6 +71,7 @@ func (s *step) project() (p projection) {
 	row := s.seats().Listing()
 	row.Room, row.CreatedAt, row.Ask = s.room.ID(), uint64(s.room.Head().CreatedAt), settings.Join == "ask"
 	row.Locked = row.Locked || settings.GetClosed()
+	row.Unattended = s.room.Head().ClientTimeouts && s.seats().Deserted()
 	if listed {
 		p.listing, row.Public = row, s.publicDocument()
 	}
@@ -153,6 +154,9 @@ var quickJoinMovesOn = []core.Code{core.Full, core.Locked, core.Banned, core.Wro
 // rejection is recorded, so that a late copy of the join cannot take a second seat in this lobby.
 func (s *step) joinAfterLookup(m *wire.RoomJoin) (r kernel.Reply) {
 	s.freeStaleCode(m.Code)
+	if m.Quick.GetCreate() != nil && s.room.Unused() && s.env.LobbiesExhausted {
+		return chat.RejectCreation("lobbies")
+	}
 	if m.Quick == nil || !s.room.Exists() {
 		return s.chat.Execute()
 	}
@@ -170,7 +174,7 @@ func (s *step) joinAfterLookup(m *wire.RoomJoin) (r kernel.Reply) {
 func (s *step) matchesSearch(m *wire.QuickJoin) bool {
 	q, err := query.ParseQuick(m)
 	row := s.lastProjection().listing
-	return err == nil && row != nil && !row.Ask && q.Matches(query.NewLobby(row))
+	return err == nil && row != nil && !row.Ask && !row.Unattended && q.Matches(query.NewLobby(row))
 }
 
 // NewQuickCreate returns the input that creates the lobby of a quick-join. It has no owner until a user joins.

@@ -187,6 +187,12 @@ func (u *User) LetsAdd(by string) (lets, byContact bool) {
 	return lets && rel&(RelationBlocked|RelationBlockedBy) == 0, a.add.Rule == Contacts || a.add.Rule == ContactsExcept
 }
 
+// IsContact reports whether the user has approved another user as a contact.
+func (u *User) IsContact(other string) bool {
+	a := u.audience()
+	return a.contact(other, a.relations.of(other).bits)
+}
+
 // Viewers says who may see a field: everyone or nobody, but for some.
 func (u *User) Viewers(field Mask) (everyone bool, but []string, invisible bool) {
 	a := u.audience()

@@ -10,6 +10,8 @@ import (
 type Limits struct {
 	Devices       int  `name:"max-devices" topic:"limits" default:"20" min:"1" max:"1000" help:"Maximum number of devices with a session, per user."`
 	RejectDevices bool `name:"refuse-devices" topic:"limits" default:"false" help:"Reject a new device when its user has reached --max-devices. Otherwise Muster ends one of the user's disconnected sessions, or else the oldest session."`
+	Relations     int  `name:"max-contacts" topic:"limits" default:"5000" min:"1" max:"50000" help:"Maximum number of contacts per user, including sent requests. A user can block as many users."`
+	Awaited       int  `name:"max-notify-when" topic:"limits" default:"5000" min:"1" max:"50000" help:"Maximum number of users that one user's clients can wait for with notify_when, not counting contacts."`
 }
 
 // Config holds the settings of an application that the cores obey. It is shared by all
@@ -34,9 +36,8 @@ type Config struct {
 	DurableTTL  time.Duration // a longer claim belongs to the user, not the session; 5 min
 	MaxGrantTTL time.Duration // 24 h
 	Listed      int           // users in one rule's list; 1000
-	Relations   int           // contacts, and blocks; 5000 each
 	Requests    int           // of others, that the user has not answered; 1000
-	Waiters     int           // who wait for the user to come online; 1000
+	Waiters     int           // contacts who wait for the user to come online, and as many strangers; 1000
 	BlockedBy   int           // who have blocked the user; 50,000
 	NamedBy     int           // who name the user, and whom an erasure need not look for; 50,000
 
@@ -76,7 +77,6 @@ func DefaultConfig() Config {
 		DurableTTL:       5 * time.Minute,
 		MaxGrantTTL:      24 * time.Hour,
 		Listed:           1000,
-		Relations:        5000,
 		Requests:         1000,
 		Waiters:          1000,
 		BlockedBy:        50_000,

@@ -80,6 +80,7 @@ type NotifyWhen struct {
 	TTL    time.Duration // 10 s–30 d; 0: 7 d
 	End    bool          // wait no longer
 	Hidden Mask          // set by the asker's activation
+	Client bool          // a client sent it, so Limits.Awaited applies
 }
 
 // TransferIn is a transfer from another user, perhaps of another shard. Transfers of one

@@ -113,7 +113,8 @@ func (b *modelBox) ack(now time.Time, d *modelDevice, offset uint64) {
 }
 
 // publish stores an entry.
-func (b *modelBox) publish(now time.Time, cfg *Config, p Publish, blocked bool) (r result) {
+func (b *modelBox) publish(now time.Time, cfg *Config, p Publish, blocked bool,
+	isContact func(string) bool) (r result) {
 	if k, ok := b.ids[sentID{p.Sender, p.ID}]; ok && p.Type == MessageEntry {
 		if k.Digest != p.Digest {
 			return result{code: IDReused}
@@ -124,17 +125,19 @@ func (b *modelBox) publish(now time.Time, cfg *Config, p Publish, blocked bool) 
 		return result{code: IDExpired}
 	}
 	var replaced []uint64
-	n, size := 1, len(p.Body)
+	n, size, ownN, ownSize := 1, len(p.Body), 1, len(p.Body)
 	for _, o := range b.kept() {
 		switch e := b.entries[o]; {
 		case b.ackedBy(o) > 0:
 		case p.Collapse != "" && e.Collapse == p.Collapse && e.Sender == p.Sender:
 			replaced = append(replaced, o)
-		default:
+		case e.Sender == p.Sender:
+			n, size, ownN, ownSize = n+1, size+len(e.body), ownN+1, ownSize+len(e.body)
+		case e.Sender != "" && p.Sender != "" && isContact(e.Sender) == isContact(p.Sender):
 			n, size = n+1, size+len(e.body)
 		}
 	}
-	if n > 1000 && p.Type == MessageEntry || n > 2000 || size > 1<<20 {
+	if p.Type == MessageEntry && (ownN > 1000 || ownSize > 1<<20 || n > 2000 || size > 2<<20) || n > 3000 {
 		return result{code: OutboxFull}
 	}
 	k := Known{At: now, Digest: p.Digest}

@@ -35,6 +35,18 @@ func (m *model) relation(user string) *modelRelation {
 	return m.rel[user]
 }
 
+func (m *model) isContact(user string) bool { return m.rel[user] != nil && m.rel[user].from }
+
+// waitersLike counts the waiting contacts if a user is a contact, and otherwise the waiting strangers.
+func (m *model) waitersLike(user string) (n int) {
+	for other := range m.waits {
+		if m.isContact(other) == m.isContact(user) {
+			n++
+		}
+	}
+	return n
+}
+
 // owned applies what is about what a user owns for good.
 func (m *model) owned(now time.Time, in Input) (r result) {
 	defer func() {
@@ -119,7 +131,7 @@ func (m *model) owned(now time.Time, in Input) (r result) {
 		if in.Sender != "" && x.blockedBy {
 			return result{code: Blocked}
 		}
-		return m.box.publish(now, m.cfg, in, in.Sender != "" && x.blocked)
+		return m.box.publish(now, m.cfg, in, in.Sender != "" && x.blocked, m.isContact)
 	case AckOutbox:
 		for id, d := range m.box.readers {
 			if d.conn == in.Conn && in.Epoch == m.box.epoch {
@@ -236,7 +248,7 @@ func (m *model) received(now time.Time, in TransferIn) (r result) {
 		switch {
 		case what.End:
 			delete(m.waits, in.From)
-		case len(m.waits) >= m.cfg.Waiters && m.waits[in.From] == (modelWait{}):
+		case m.waitersLike(in.From) >= m.cfg.Waiters && m.waits[in.From] == (modelWait{}):
 			r.code = Limit
 		default:
 			m.waits[in.From] = modelWait{now.Add(what.TTL), what.Hidden}
@@ -246,7 +258,7 @@ func (m *model) received(now time.Time, in TransferIn) (r result) {
 			return result{code: Blocked}
 		}
 		what.NewEpoch, what.Body, what.Sender = in.NewEpoch, `{"user":"`+in.From+`","state":"online"}`, in.From
-		r = m.box.publish(now, m.cfg, what, false)
+		r = m.box.publish(now, m.cfg, what, false, m.isContact)
 		r.published = nil
 	case Erased:
 		if x.to || x.out {

@@ -31,12 +31,45 @@ func (u *User) notifyWhen(in *NotifyWhen, out *Output) Reply {
 	if !in.End && r.bits&RelationBlocked != 0 {
 		return Reply{Code: Blocked, Message: "you have blocked the user"}
 	}
+	if !in.End && in.Client && r.bits&(RelationNamed|RelationTo) == 0 {
+		if u.countAwaited() >= u.cfg.Awaited {
+			return Reply{Code: Limit, Message: "users to wait for"}
+		}
+		r.asked = max(r.asked, awaitedSerial)
+	}
 	if !in.End && r.bits&RelationNamed == 0 { // now, not when the other says so: an erasure may come before that
 		r.bits |= RelationNamed
 		u.relate([]relation{r}, out)
 	}
 	out.Records = append(out.Records, TransferOut{in.User, NotifyWhen{TTL: ttl, End: in.End, Hidden: u.audience().hidden()}})
 	return Reply{AwaitsTransfers: !in.End}
+}
+
+// awaitedSerial is the serial of a relation in which the user waits for the other without having sent a contact
+// request. Any serial distinguishes it from a relation that the other has caused. Real serials are times.
+const awaitedSerial = 1
+
+func (u *User) countAwaited() (n int) {
+	for _, r := range u.relations() {
+		if r.bits&(RelationNamed|RelationTo) == RelationNamed && r.asked != 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// waitersFull reports whether the limit is reached for a new waiter. Contacts and strangers are counted separately.
+func (u *User) waitersFull(asker string) bool {
+	if len(u.optional.waiters) < u.cfg.Waiters {
+		return false
+	}
+	n, contact := 0, u.IsContact(asker)
+	for _, w := range u.optional.waiters {
+		if u.IsContact(w.asker) == contact {
+			n++
+		}
+	}
+	return n >= u.cfg.Waiters
 }
 
 func (u *User) findWaiter(asker string) (int, bool) {
@@ -52,7 +85,7 @@ func (u *User) await(now int64, from string, in NotifyWhen, out *Output) Reply {
 	case in.End:
 		u.endWaiter(from, out)
 		return Reply{}
-	case !found && len(m.waiters) >= u.cfg.Waiters:
+	case !found && u.waitersFull(from):
 		return Reply{Code: Limit, Message: "notify_when"}
 	}
 	ttl := min(max(in.TTL, minOutboxTTL), maxOutboxTTL)

@@ -13,6 +13,7 @@ import (
 const (
 	maxEntries   = 1000
 	maxBytes     = 1 << 20 // of bodies
+	groupShares  = 2       // see full
 	maxBody      = 16 << 10
 	maxCollapse  = 64
 	maxClientID  = 64
@@ -46,6 +47,7 @@ type heldEntry struct {
 	clientID  string
 	collapse  string
 	size      int32
+	kind      EntryType
 	class     Urgency
 	anyDevice bool
 }
@@ -202,24 +204,40 @@ func (in *Publish) collapses(h *heldEntry) bool {
 	return in.Collapse != "" && h.collapse == in.Collapse && h.sender == in.Sender
 }
 
-// full reports that there is no room: the bound counts what no device has acked.
+// outboxUsage sums entries that no device has acknowledged.
+type outboxUsage struct{ entries, bytes int }
+
+func (n *outboxUsage) add(size int) { n.entries, n.bytes = n.entries+1, n.bytes+size }
+
+func (n outboxUsage) exceeds(shares int) bool {
+	return n.entries > shares*maxEntries || n.bytes > shares*maxBytes
+}
+
+// full reports whether an entry exceeds a quota on what no device has acknowledged. Each sender has one share of
+// maxEntries and maxBytes. The backend is a sender of its own, as are all lobbies together. In addition, all contacts
+// together have groupShares, and so do all strangers.
 func (u *User) full(in *Publish) bool {
 	o := u.outbox()
-	if o == nil {
+	if o == nil || !(outboxUsage{len(o.entries) + 1, o.bytes + len(in.Body)}).exceeds(1) {
 		return false
 	}
 	_, high := o.cursors()
-	n, bytes := 1, len(in.Body)
+	own := outboxUsage{1, len(in.Body)}
+	group, contact := own, u.IsContact(in.Sender)
 	for _, h := range o.entries[o.after(high):] {
-		if !in.collapses(&h) {
-			n, bytes = n+1, bytes+int(h.size)
+		switch {
+		case in.collapses(&h):
+		case h.sender == in.Sender && (h.sender != "" || h.kind == in.Type):
+			own.add(int(h.size))
+			group.add(int(h.size))
+		case in.Sender != "" && h.sender != "" && u.IsContact(h.sender) == contact:
+			group.add(int(h.size))
 		}
 	}
-	most := 1
 	if in.Type == NotifyEntry { // it was promised: other entries do not keep it out
-		most = 2
+		return group.exceeds(groupShares + 1)
 	}
-	return n > most*maxEntries || bytes > most*maxBytes
+	return own.exceeds(1) || group.exceeds(groupShares)
 }
 
 // store puts an entry into the outbox, which is not full. Beyond the bound, what some device has acked
@@ -260,7 +278,7 @@ func (u *User) store(now int64, in *Publish, out *Output) EntryPut {
 func (e *Entry) held() heldEntry {
 	return heldEntry{
 		offset: e.Offset, until: milli(e.Until), wakes: milli(e.Wakes()), sender: e.Sender, clientID: e.ClientID, collapse: e.Collapse,
-		size: int32(e.Size), class: e.Class, anyDevice: e.AnyDevice,
+		size: int32(e.Size), kind: e.Type, class: e.Class, anyDevice: e.AnyDevice,
 	}
 }
 

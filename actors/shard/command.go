@@ -90,12 +90,12 @@ func decodeCommand(act *link.Act, in *kernel.Input) bool {
 }
 
 // commandReply returns nil if the command expects no reply.
-func commandReply(act *link.Act, r *kernel.Reply) *link.Down {
+func commandReply(act *link.Act, r *kernel.Reply, work int) *link.Down {
 	if act.GetCall() == 0 {
 		return nil
 	}
 	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{
 		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
-		Refused: r.Refused, Data: r.Data, Reply: r.Body,
+		Refused: r.Refused, Data: r.Data, Reply: r.Body, Work: uint32(work),
 	}}}
 }

@@ -77,7 +77,7 @@ func rejection(m *link.Up, code link.Code, why string) *link.Down {
 				Call: a.Call, App: a.App, User: a.User, Conn: a.Conn, Code: code, Message: why}}}
 		}
 	case *link.Up_Act:
-		return commandReply(b.Act, &kernel.Reply{Code: core.Code(code), Message: why})
+		return commandReply(b.Act, &kernel.Reply{Code: core.Code(code), Message: why}, 0)
 	case *link.Up_Room:
 		if c := b.Room; c.GetCall() != 0 {
 			return &link.Down{Body: &link.Down_Room{Room: &link.RoomReply{

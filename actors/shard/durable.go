@@ -243,6 +243,7 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 	if step.Key, step.Actor, step.owner = d.Key, d.state, d; k.spec.Prepare != nil {
 		k.spec.Prepare(step, now)
 	}
+	workBefore := s.Storage.work
 	*out = d.state.Step(now, &step.In, k.Rows(d.Key))
 	r := &durableResult{Result: Result{To: Sender(step.Cause)}, shard: s}
 	p := d.buildProposal(step, now)
@@ -260,7 +261,8 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 	if out.Wait {
 		k.waiting[d.Key] = append(k.waiting[d.Key], waiter{step, now})
 	} else {
-		r.Reply = commandReply(step.Cause.GetAct(), &out.Reply)
+		work := s.Storage.work - workBefore + link.WorkPerTransfer*(len(out.Messages)+out.LaterMessages)
+		r.Reply = commandReply(step.Cause.GetAct(), &out.Reply, work)
 	}
 	if k.spec.Finish != nil {
 		r.publish = k.spec.Finish(step, r.Reply.GetActed())

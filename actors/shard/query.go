@@ -66,6 +66,7 @@ func answerMessage(a *link.Answer) *link.Down { return &link.Down{Body: &link.Do
 
 func (s *Shard) answerQuery(q *Query, now time.Time) {
 	q.Answer.Call = q.Ask.GetCall()
+	workBefore := s.Storage.work
 	switch w := q.Ask.GetWhat().(type) {
 	case *link.Ask_Events:
 		s.events.queryEvents(q, now)
@@ -80,6 +81,7 @@ func (s *Shard) answerQuery(q *Query, now time.Time) {
 		}
 	}
 	if !q.Deferred {
+		q.Answer.Work = uint32(s.Storage.work - workBefore)
 		q.Send()
 	}
 }

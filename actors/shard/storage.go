@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
+	"muster/actors/link"
 	"muster/actors/row"
 )
 
@@ -53,6 +54,7 @@ type Storage struct {
 	submitted   int
 	bytes       int64 // of the commands in flight
 	full        bool  // the store has no space
+	work        int   // of all reads through Rows so far; see link.WorkPerRow
 	uncommitted map[string]uncommittedRow
 	deferred    []row.Write
 	queues      map[core.Actor]Queue
@@ -133,6 +135,8 @@ func (st *Storage) ScanIndex(span row.Range, parse func(key []byte) (core.Key, e
 // Rows returns the rows of a durable actor, including proposed changes.
 func (st *Storage) Rows(of core.Actor) core.Rows { return actorRows{st, of} }
 
+func (st *Storage) countRead(value []byte) { st.work += link.WorkPerRow * (1 + len(value)>>10) }
+
 type actorRows struct {
 	st *Storage
 	of core.Actor
@@ -141,7 +145,7 @@ type actorRows struct {
 // Get implements core.Rows.
 func (r actorRows) Get(at core.Row, into proto.Message) bool {
 	v, ok, err := r.st.Get(row.DurableKey(r.of, at))
-	if err == nil && ok {
+	if r.st.countRead(v); err == nil && ok {
 		err = row.DecodeDurable(v, into)
 	}
 	r.st.shard.Must(err)
@@ -155,6 +159,7 @@ func (r actorRows) Each(from, to core.Row, visit func(core.Row, func(proto.Messa
 	var value []byte
 	read := func(into proto.Message) { r.st.shard.Must(row.DecodeDurable(value, into)) }
 	yield := func(key, v []byte) {
+		r.st.countRead(v)
 		if value = v; more && v != nil {
 			more = visit(row.ParseDurable(r.of, key), read)
 		}

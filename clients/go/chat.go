@@ -137,16 +137,23 @@ type Later struct {
 
 // Scheduled returns this user's scheduled messages, earliest first.
 func (c *Client) Scheduled(ctx context.Context) (list []Later, err error) {
-	cmd := &wire.Command{Method: &wire.Command_Scheduled{Scheduled: &wire.Scheduled{}}}
-	reply, err := c.Commands().sendIdempotent(ctx, cmd)
-	for _, l := range reply.GetScheduled().GetMessages() {
-		m := l.GetSend()
-		list = append(list, Later{Failed: l.Failed, Draft: Draft{
-			Room: m.GetRoom(), ID: m.GetClientId(), Body: json.RawMessage(m.GetBody()), Preview: m.GetPreview(),
-			ReplyTo: m.GetReplyTo(), Mentions: m.GetMentions(), Due: instant(m.GetDue()),
-		}})
+	for after := ""; ; {
+		page := &wire.Scheduled{Limit: wire.MaxScheduled, After: after}
+		reply, err := c.Commands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: page}})
+		if err != nil {
+			return nil, err
+		}
+		for _, l := range reply.GetScheduled().GetMessages() {
+			m := l.GetSend()
+			list = append(list, Later{Failed: l.Failed, Draft: Draft{
+				Room: m.GetRoom(), ID: m.GetClientId(), Body: json.RawMessage(m.GetBody()), Preview: m.GetPreview(),
+				ReplyTo: m.GetReplyTo(), Mentions: m.GetMentions(), Due: instant(m.GetDue()),
+			}})
+		}
+		if after = reply.GetScheduled().GetNext(); after == "" {
+			return list, nil
+		}
 	}
-	return list, err
 }
 
 // Reschedule updates a scheduled message with the time, body and preview of d.
@@ -155,13 +162,13 @@ func (c *Client) Reschedule(ctx context.Context, d Draft) error {
 	if err != nil {
 		return fmt.Errorf("muster: invalid body: %w", err)
 	}
-	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Due: unixMs(d.Due), Body: text, Preview: d.Preview}
+	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Due: unixMs(d.Due), Body: text, Preview: d.Preview, Limit: 1}
 	return errOf(c.userCommands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}}))
 }
 
 // Unschedule cancels a scheduled message. It fails with UNKNOWN_TARGET if the message is no longer pending.
 func (c *Client) Unschedule(ctx context.Context, d Draft) error {
-	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Cancel: true}
+	m := &wire.Scheduled{Room: d.Room, ClientId: d.ID, Cancel: true, Limit: 1}
 	return errOf(c.userCommands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}}))
 }
 

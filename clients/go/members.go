@@ -25,7 +25,7 @@ func (c *Client) JoinRoom(ctx context.Context, room string) error {
 }
 
 // QuitRoom ends this user's membership. If they own the room, the longest-serving moderator takes over, or else the
-// longest-serving member.
+// longest-serving member. For a direct room, it removes the conversation from the user's list until the next message.
 func (c *Client) QuitRoom(ctx context.Context, room string) error {
 	_, err := c.userCommands().RoomQuit(ctx, &wire.RoomQuit{Room: room})
 	if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {

@@ -22,6 +22,8 @@ const (
 	MaxLines = 64
 	// MaxConversations is the most of one reply to conversations.
 	MaxConversations = 100
+	// MaxScheduled is the maximum number of a user's scheduled messages, and of those on one page.
+	MaxScheduled = 100
 	// DirectKind is the kind of the rooms that two users have for themselves.
 	DirectKind = "direct"
 	// MaxRoomKind is the most bytes of the kind of a room that lasts.

@@ -59,6 +59,9 @@ func (sv *Service) deliverToUser(shard uint32, key rooms.Key, user string, push 
 		if sv.follower(f, s).hears() || entered && len(push.Push.GetConversations()) == 0 {
 			s.Write(sv.frameFor(key, s, push))
 		}
+		if all := push.Push.GetConversations(); len(all) == 1 && all[0].Gone && sv.follower(f, s).hears() {
+			sv.unfollow(f, s) // the user has removed a direct room from their list
+		}
 	}
 }
 

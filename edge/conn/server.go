@@ -102,6 +102,7 @@ func (c *Counters) Closes() map[wire.CloseCode]int64 {
 func NewServer(cfg Config) (srv *Server, err error) {
 	srv = &Server{cfg: cfg, start: time.Now(), done: make(chan struct{})}
 	srv.readers.work, srv.Users.allocate = make(chan *Socket), cfg.NewUser
+	srv.Users.start = srv.start
 	srv.wall.Store(cfg.Clock().UnixMilli())
 	if !cfg.NoPoller {
 		srv.poller, err = netpoll.New()

@@ -23,6 +23,7 @@ type User struct {
 	State any    // holds the state of each feature for this user; see Config.NewUser
 
 	limit   sharedGCRA
+	work    sharedGCRA // see work.go
 	mu      sync.Mutex
 	sockets []*Socket // existing elements are never overwritten, so readers need no copy
 }
@@ -40,10 +41,14 @@ func (u *User) Sockets() []*Socket {
 // Users finds users by key or by shard.
 type Users struct {
 	allocate func() *User
-	shards   [link.Shards]struct {
-		sync.Mutex
-		byKey map[UserKey]*User
-	}
+	start    time.Time // the server's
+	shards   [link.Shards]userShard
+}
+
+type userShard struct {
+	sync.Mutex
+	byKey    map[UserKey]*User
+	departed map[UserKey]buckets
 }
 
 // Get returns a user, or nil.
@@ -76,11 +81,13 @@ func (us *Users) update(key UserKey, f func(*User)) *User {
 		}
 		u = us.allocate()
 		u.Key, u.Shard, sh.byKey[key] = key, shard, u
+		sh.restoreBuckets(u)
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if f(u); len(u.sockets) == 0 && u.pins == 0 {
 		delete(sh.byKey, key)
+		sh.keepBuckets(u, time.Since(us.start))
 	}
 	return u
 }

@@ -8,6 +8,9 @@ const slowTimeout = 5000 // ms that a write queue may stay full before the socke
 func (s *Socket) Send(r *wire.Reply) {
 	holder := buffers.get()
 	b := r.AppendJSON(NewFrame(*holder))
+	if r.Id != 0 {
+		s.ChargeReply(len(b))
+	}
 	s.Deliver(SealFrame(b), false)
 	buffers.put(holder, b)
 }

@@ -30,11 +30,6 @@ type deadline struct {
 	call uint64
 }
 
-type waitingCall struct {
-	id uint64
-	up *link.Up
-}
-
 type timeoutClass int
 
 const (
@@ -122,20 +117,21 @@ func (h *Hub) sendOrWait(shard uint32, id uint64, up *link.Up) {
 	}
 }
 
-// waitForLeader keeps a call's request until its shard opens.
+// waitForLeader keeps a call's request until its shard opens, or fails the call if too many bytes are waiting.
 func (h *Hub) waitForLeader(id uint64, c *call, up *link.Up) {
-	sh := h.shards[c.shard]
-	for len(sh.waiting) > 0 && h.calls[sh.waiting[0].id] == nil {
-		sh.waiting = sh.waiting[1:]
+	waiting := &h.shards[c.shard].waiting
+	waiting.dropEnded(h.calls)
+	if c.waiting = waiting.add(id, up); !c.waiting {
+		h.finishCall(id, nil)
+		return
 	}
-	sh.waiting, c.waiting = append(sh.waiting, waitingCall{id, up}), true
 	c.span.Note("waits for a leader")
 }
 
 // sendWaiting sends the requests that waited for a shard, in the order of their calls.
 func (h *Hub) sendWaiting(shard uint32) {
-	waiting := h.shards[shard].waiting
-	h.shards[shard].waiting = nil
+	waiting := h.shards[shard].waiting.calls
+	h.shards[shard].waiting = waitingCalls{}
 	slices.SortFunc(waiting, func(a, b waitingCall) int { return cmp.Compare(a.id, b.id) })
 	for _, w := range waiting {
 		if h.calls[w.id] != nil {

@@ -39,7 +39,7 @@ type Hub struct {
 type shard struct {
 	term    uint64      // the highest known
 	link    link.Uplink // nil unless the shard is open
-	waiting []waitingCall
+	waiting waitingCalls
 }
 
 func newHub(g *Group, index int) *Hub {

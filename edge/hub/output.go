@@ -88,7 +88,9 @@ func (o *Output) Post(s *conn.Socket, frame []byte) {
 // PostReply posts the reply to a command, unless the command asked for none.
 func (o *Output) PostReply(s *conn.Socket, r *wire.Reply) {
 	if r.Id != 0 {
-		o.Post(s, conn.ReplyFrame(r))
+		frame := conn.ReplyFrame(r)
+		s.ChargeReply(len(frame))
+		o.Post(s, frame)
 	}
 }
 

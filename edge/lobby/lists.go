@@ -75,6 +75,7 @@ func (l *Lists) List(s *conn.Socket, c *wire.Command) *wire.Error {
 	var d *link.Down
 	if !m.End {
 		d = l.directory.List(app, m)
+		s.ChargeWork(d.Work())
 	}
 	if err := request.Refusal(d, request.SocketError); err != nil {
 		return err
@@ -152,7 +153,23 @@ func (l *Lists) poll(list listKey, m *wire.LobbyList) {
 		if len(watches) == 0 {
 			return
 		}
-		l.pushPage(watches, l.directory.List(list.app, m))
+		needsPoll := func(w *listWatch) bool { return w.socket.HasSpareWork() || w.socket.Closing() }
+		if slices.ContainsFunc(watches, needsPoll) {
+			d := l.directory.List(list.app, m)
+			chargePoll(watches, m, d)
+			l.pushPage(watches, d)
+		}
+	}
+}
+
+// chargePoll splits the cost of a poll among the watchers who can afford it. A list is not polled while none can.
+func chargePoll(watches []*listWatch, m *wire.LobbyList, d *link.Down) {
+	work := link.WorkPerRoom + d.Work() + link.WorkPerJSONKiB*proto.Size(m)>>10 +
+		2*link.WorkPerReplyKiB*proto.Size(d)>>10 // for the checksum and the frame
+	for _, w := range watches {
+		if w.socket.HasSpareWork() {
+			w.socket.ChargeBackgroundWork(work / len(watches))
+		}
 	}
 }
 

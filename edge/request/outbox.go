@@ -17,10 +17,9 @@ func checkNotifyWhen(from Caller, m *wire.NotifyWhen) *Fault {
 	return nil
 }
 
-func notifyWhen(_ Caller, m *wire.NotifyWhen) *link.Act {
-	return &link.Act{
-		What: &link.Act_NotifyWhen{NotifyWhen: &link.NotifyWhen{User: m.User, TtlMs: int64(m.TtlMs), End: m.End}},
-	}
+func notifyWhen(from Caller, m *wire.NotifyWhen) *link.Act {
+	wait := &link.NotifyWhen{User: m.User, TtlMs: int64(m.TtlMs), End: m.End, Client: !from.Backend}
+	return &link.Act{What: &link.Act_NotifyWhen{NotifyWhen: wait}}
 }
 
 func checkDevice(from Caller, m *wire.Device) *Fault {

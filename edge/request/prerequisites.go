@@ -52,4 +52,6 @@ func AddPrerequisite(act *link.Act, a *link.Answer) {
 	act.Friends = append(act.Friends, a.GetFriends()...)
 	act.Party = append(act.Party, a.GetParty()...)
 	act.Viewers = a.GetViewers()
+	act.RoomsExhausted = act.RoomsExhausted || a.GetRoomsExhausted()
+	act.LobbiesExhausted = act.LobbiesExhausted || a.GetLobbiesExhausted()
 }

@@ -88,7 +88,7 @@ func (sv *Service) commandTable() map[string]commandHandler {
 
 // runCommand starts a command, or queues it if it has to wait for an earlier one.
 func (sv *Service) runCommand(s *conn.Socket, c *wire.Command) {
-	if s.Closing() || sv.queueIfHeld(s, c) {
+	if s.Closing() || sv.queueIfHeld(s, c) || !admitWork(s, c) {
 		return
 	}
 	entry := request.Of(c)

@@ -73,6 +73,12 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claim
 		}
 		return
 	}
+	user := conn.UserKey{App: claims.App, ID: claims.User}
+	if wait := d.conns.WorkWait(user); wait > 0 { // first, so that one user cannot use up the node's admissions
+		s.RejectWork(c.Id, wait)
+		s.Close(conn.CloseReason{Code: wire.CloseRateLimited, Retry: wait})
+		return
+	}
 	if wait, ok := d.conns.Admit(m.SessionId != ""); !ok {
 		s.Reject(c.Id, wire.CodeBusy.Error("too many sessions are starting at once", wait))
 		s.Close(conn.CloseReason{Code: wire.CloseRateLimited, Retry: wait})
@@ -80,7 +86,8 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claim
 	}
 	d.initSession(s, m, claims)
 	s.Pause()
-	if s.JoinUser(conn.UserKey{App: claims.App, ID: claims.User}, conn.Opening) {
+	if s.JoinUser(user, conn.Opening) {
+		s.ChargeWork(request.Work(c))
 		sv, o := d.home(s), &opener{socket: s, command: c, expires: expiryOf(claims), span: d.startSpan(s, c)}
 		sv.hub.Send(func() { sv.queueConnect(o) })
 	}

@@ -77,8 +77,9 @@ type userState struct {
 	watch.Watcher
 	rooms.Appearance
 
-	invisible bool
-	selfSum   uint64 // the checksum of the self view that all devices have, or 0 if some lack it
+	invisible    bool
+	largeReplies uint8  // running commands; see hasLargeReply
+	selfSum      uint64 // the checksum of the self view that all devices have, or 0 if some lack it
 }
 
 // NewUser is the allocator for conn.Config.

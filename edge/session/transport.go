@@ -28,6 +28,7 @@ type socketCommand struct {
 	at      *Service // of the hub that it belongs to now
 	span    *tracing.Span
 	holding bool // later commands of the session wait for this one
+	large   bool // they wait until it is answered; see hasLargeReply
 }
 
 func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketCommand {
@@ -39,11 +40,16 @@ func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketComm
 // forward runs a command that a core node owns.
 func (x *socketCommand) forward() {
 	s, sv := x.s, x.home
+	if x.large = hasLargeReply(x.Command); x.large {
+		userOf(s.User).largeReplies++
+		x.Hold()
+	}
 	if x.span = sv.takeSpan(s, x.Command); !lobby.Handles(x.Command) {
 		x.Start(sv.caller(s), &sv.cfg.Check)
 		return
 	}
-	join := &lobby.Join{Run: &x.Run, From: sv.caller(s), Only: AllowedRooms(s), Directory: sv.all.features.Directory}
+	directory := chargedDirectory(s, sv.all.features.Directory)
+	join := &lobby.Join{Run: &x.Run, From: sv.caller(s), Only: AllowedRooms(s), Directory: directory}
 	if !s.Is(conn.Sessionless) {
 		join.Session = x
 	}
@@ -57,8 +63,8 @@ func (x *socketCommand) Hold() {
 
 // handOver runs a step after which x may belong to another hub, and then resumes the commands that x has held back.
 func (x *socketCommand) handOver(step func()) {
-	from, holding := x.at, x.holding
-	x.holding = false
+	from, holding := x.at, x.holding && !x.large
+	x.holding = x.large
 	if step(); holding {
 		from.hub.Pass(x.s.User.Shard, func() { x.home.releaseHeld(x.s, 1) })
 	}
@@ -68,6 +74,9 @@ func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
 	from, responses := x.at.hub, make([]*link.Down, len(queries))
 	all := &hub.Gather{Socket: x.s, Then: func() {
 		x.at = x.home
+		for _, d := range responses {
+			x.s.ChargeWork(d.Work())
+		}
 		then(responses)
 	}}
 	for range queries {
@@ -127,7 +136,7 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 			if sv.joins.Observe(act, d); answered != nil {
 				answered()
 			}
-			if x.Receive(d) {
+			if chargeResponse(s, x.Command, d); x.Receive(d) {
 				sv.recordAct(s, act)
 			}
 		}
@@ -158,7 +167,10 @@ func (sv *Service) recordAct(s *conn.Socket, a *link.Act) {
 func (*socketCommand) Refusal(d *link.Down) *wire.Error { return request.SocketRefusal(d) }
 
 func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
-	x.span.End(err.GetName())
+	if x.span.End(err.GetName()); x.large { // its owner is in the user's shard, so this is the home hub
+		x.large = false
+		userOf(x.s.User).largeReplies--
+	}
 	x.handOver(func() {
 		switch {
 		case err != nil:

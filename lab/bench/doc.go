@@ -32,4 +32,5 @@
 //	lobbyrush.go, lobbystorm.go, leftovers.go           many come, go or are slow; storms; what is left in the end
 //	colyseus.go, colyseus.mjs                           lobbies beside Colyseus
 //	match.go                                            matchmaking, simulated by package matchsim
+//	abuse.go, abuse/                                    one hostile account beside ordinary users
 package bench

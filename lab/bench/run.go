@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,7 +40,7 @@ func Run(ctx context.Context, opt Options) error {
 		"churn": onOneServer((*runner).churn), "slow": onOneServer((*runner).slow), "growth": (*runner).growth,
 		"send": onOneServer((*runner).send), "offline": (*runner).offline, "groups": (*runner).groups,
 		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
-		"crowd": (*runner).crowd, "lobby": (*runner).lobby, "match": (*runner).match,
+		"crowd": (*runner).crowd, "lobby": (*runner).lobby, "match": (*runner).match, "abuse": (*runner).abuse,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {
@@ -76,7 +77,7 @@ func (r *runner) done(result *Result, err error) error {
 	}
 	if r.opt.URL == "" && r.opt.Scenario != "match" { // which has no server
 		result.Notes["server"] = r.place.String()
-		result.Notes["raised"] = strings.Join(append(raised, r.opt.Serve...), " ")
+		result.Notes["raised"] = cmp.Or(result.Notes["raised"], strings.Join(append(raised, r.opt.Serve...), " "))
 	}
 	result.Notes["load"] = r.load
 	r.results = append(r.results, result)

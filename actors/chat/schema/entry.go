@@ -3,6 +3,8 @@ package schema
 import (
 	"sort"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/clients/wire"
 )
 
@@ -11,11 +13,28 @@ const MentionAll = "room"
 
 // Size returns what the entry counts towards keep_bytes.
 func (e *Entry) Size() uint64 {
-	size := 100 + contentSize(e.Message)
+	size := 100 + contentSize(e.Message) + int(e.ExtraBytes)
 	for _, v := range e.Views {
 		size += contentSize(v.Content)
 	}
 	return uint64(size)
+}
+
+// reactionRowBytes is the size of a member's row of reactions, apart from the keys.
+const reactionRowBytes = 64
+
+// MeasureExtra returns the value for ExtraBytes: how far the entry and its rows of reactions exceed a plain message
+// with the same text and IDs. It is stored, so that an entry leaves Head.Bytes with the size that it was counted with,
+// even if an earlier release wrote it.
+func (e *Entry) MeasureExtra() uint32 {
+	m, stored := e.Message, e.ExtraBytes
+	e.ExtraBytes = 0
+	extra := proto.Size(e) - int(e.Size()) - len(m.Room) - len(m.From) - len(m.ClientId)
+	e.ExtraBytes = stored
+	for _, r := range m.Reactions {
+		extra += int(r.Count) * (reactionRowBytes + len(r.Key))
+	}
+	return uint32(max(extra, 0))
 }
 
 func contentSize(m *wire.RoomMessage) int {

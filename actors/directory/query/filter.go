@@ -15,6 +15,7 @@ type filter struct {
 	path
 	holds func(have, want any) bool
 	value any
+	scans bool // its cost grows with the lobby's value
 }
 
 var operators = map[string]func(have, want any) bool{
@@ -24,7 +25,7 @@ var operators = map[string]func(have, want any) bool{
 	"<=":  ordered(func(c int) bool { return c <= 0 }),
 	">":   ordered(func(c int) bool { return c > 0 }),
 	">=":  ordered(func(c int) bool { return c >= 0 }),
-	"in":  func(have, want any) bool { return contains(want, have) },
+	"in":  func(have, want any) bool { return typeOf(have) != none && want.(map[any]bool)[have] },
 	"has": contains,
 	"prefix": func(have, want any) bool {
 		text, ok := have.(string)
@@ -49,7 +50,14 @@ func parseFilter(m *wire.LobbyFilter) (f filter, err error) {
 		return f, errors.New("value: must be a string")
 	case m.Op != "in" && typeOf(f.value) == none:
 		return f, errors.New("value: must be a number, a string or a boolean")
+	case m.Op == "in":
+		set := map[any]bool{}
+		for _, item := range list {
+			set[item] = true
+		}
+		f.value = set
 	}
+	f.scans = m.Op == "has"
 	return f, nil
 }
 

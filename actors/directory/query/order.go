@@ -31,6 +31,7 @@ type position struct {
 // place finds that of a lobby, with its values in the array of others.
 func (q *Query) place(l *Lobby, reuse []any) position {
 	p := position{reuse[:0], l.CreatedAt, l.Room}
+	q.Comparisons += len(q.sort)
 	for _, key := range q.sort {
 		v := key.path(l)
 		if typeOf(v) == none {

@@ -68,7 +68,10 @@ func inPublic(names []string) path {
 	return func(l *Lobby) any {
 		v := l.public
 		for _, name := range names {
-			object, _ := v.(map[string]any)
+			object, ok := v.(map[string]any)
+			if !ok {
+				return nil
+			}
 			v = object[name]
 		}
 		return v
@@ -81,6 +84,8 @@ type Query struct {
 	filters []filter
 	sort    []sortKey
 	after   *position
+
+	Comparisons int // made so far; with the number of lobbies visited, it measures the query's cost
 }
 
 // Parse reads a request. The error begins with the field that is wrong.
@@ -149,7 +154,12 @@ func (q *Query) Matches(l *Lobby) bool {
 		return false
 	}
 	for _, f := range q.filters {
-		if !f.holds(f.path(l), f.value) {
+		have := f.path(l)
+		if q.Comparisons++; f.scans {
+			items, _ := have.([]any)
+			q.Comparisons += len(items)
+		}
+		if !f.holds(have, f.value) {
 			return false
 		}
 	}

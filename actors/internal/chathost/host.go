@@ -19,6 +19,8 @@ type Config struct {
 	Defaults map[string]*wire.RoomSettings // by kind of room
 	Events   []string                      // the kinds of rooms whose entries are events; "*" for all
 	Push     bool
+
+	NamedUsers int // see chat.Env
 }
 
 // Room is what the host needs from a room's state machine.
@@ -92,7 +94,9 @@ func (h *Host) Peek(k core.Key) kernel.Actor {
 func (h *Host) Env(step *shard.DurableStep) chat.Env {
 	act := step.Cause.GetAct()
 	env := chat.Env{NoConsent: act.GetUnwilling(), Friends: act.GetFriends(), Pages: int(act.GetPages()),
-		Defaults: wire.DefaultsOf(h.Config.Defaults, wire.KindOf(step.Key.User)), Push: h.Config.Push}
+		Defaults: wire.DefaultsOf(h.Config.Defaults, wire.KindOf(step.Key.User)), Push: h.Config.Push,
+		NamedUsers: h.Config.NamedUsers, RoomsExhausted: act.GetRoomsExhausted(),
+		LobbiesExhausted: act.GetLobbiesExhausted()}
 	if v := act.GetViewers(); v != nil {
 		env.Viewers = &receipts.Viewers{Everyone: v.Everyone, But: v.But, Invisible: v.Invisible}
 	}

@@ -24,14 +24,15 @@ import (
 
 type host struct {
 	shard     *shard.Shard
+	quotas    *conversations.Quotas
 	users     *presencehost.Host
 	occupancy *occupancyhost.Host
 	lists     *shard.DurableKind
 }
 
 // Register adds conversation lists to a shard.
-func Register(s *shard.Shard, users *presencehost.Host, occupancy *occupancyhost.Host) {
-	h := &host{shard: s, users: users, occupancy: occupancy}
+func Register(s *shard.Shard, quotas *conversations.Quotas, users *presencehost.Host, occupancy *occupancyhost.Host) {
+	h := &host{shard: s, quotas: quotas, users: users, occupancy: occupancy}
 	h.lists = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: conversations.Lists, Default: true, Prepare: h.prepare, Finish: h.finish,
 		Admit: func(_ core.Key, in *kernel.Input) (link.Code, string) { return s.Storage.Admit(DiskNeed(in.Command)) },
@@ -57,8 +58,12 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 
 func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	step.In.Env = &conversations.Env{
-		ErasedAt: h.users.Erasures().Tombstones.Find(step.Key).GetAt(),
-		Blocks:   func(other string) bool { return h.users.Peek(step.Key, now).Blocks(other) }}
+		ErasedAt:       h.users.Erasures().Tombstones.Find(step.Key).GetAt(),
+		Quotas:         h.quotas,
+		Blocks:         func(other string) bool { return h.users.Peek(step.Key, now).Blocks(other) },
+		IsContact:      func(other string) bool { return h.users.Peek(step.Key, now).IsContact(other) },
+		AwaitsContacts: func() bool { return h.users.AwaitsContacts(step.Key, now) },
+	}
 }
 
 func (h *host) finish(step *shard.DurableStep, _ *link.Acted) func() {
@@ -91,21 +96,23 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 	return true
 }
 
-// queryConsent answers which of some users a caller must not add to a room.
+// queryConsent answers which of some users a caller must not add to a room, and whether the caller may create one.
 func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
 	for _, user := range h.users.LocalUsers(q.Ask.App, c.GetUsers()) {
 		k := q.Key(user)
-		u := h.users.Peek(k, now)
+		u, rows := h.users.Peek(k, now), h.lists.Rows(k)
 		consents, byContact := u.LetsAdd(c.By)
 		if user == c.By {
+			q.Answer.RoomsExhausted, q.Answer.LobbiesExhausted = h.quotas.Exhausted(rows)
 			if consents, byContact = true, c.Friends; c.Friends {
 				q.Answer.Friends = u.Friends()
 			}
 		}
-		if byContact && h.users.AwaitsContacts(k, now) {
+		full := consents && !h.quotas.Admit(rows, conversations.NewOrigin(user, c.By, u.IsContact))
+		if (byContact || full && user != c.By) && h.users.AwaitsContacts(k, now) {
 			q.SetCode(link.Code_BUSY, "still fetching contacts from the backend")
 		}
-		if !consents || conversations.IsFull(h.lists.Rows(k)) {
+		if !consents || full {
 			q.Answer.Unwilling = append(q.Answer.Unwilling, user)
 		}
 	}

@@ -181,7 +181,7 @@ func (h *Host) Find(q *shard.Query, now time.Time) {
 		h.findQuick(q, find, now)
 	default:
 		page, fresh, refusal := h.directory.Page(now, q.Ask.App, find.GetList())
-		if fresh {
+		if q.Answer.Work = h.directory.TakeWork(); fresh {
 			h.stats.PagesMade.Add(1)
 		}
 		answer(q, &link.Found{Page: page}, refusal)

@@ -49,6 +49,7 @@ func (h *Host) findQuick(q *shard.Query, find *link.Find, now time.Time) {
 	case !known || pin.Room == quick.Refused:
 		pin.Digest = digest
 		refusal = h.pickLobby(q.Ask.App, find, at, pin, now)
+		q.Answer.Work = h.directory.TakeWork()
 	}
 	if refusal.Code != core.OK {
 		answer(q, nil, refusal)

@@ -70,9 +70,15 @@ func PartyOf(step *shard.DurableStep) seating.Party {
 func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	room, in, s := step.Actor.(*lobby.Room), &step.In, h.shard
 	env := &lobby.Env{Env: h.Chat.Env(step), Party: PartyOf(step), Random: rand.Uint64()}
+	if given, ok := in.Env.(*lobby.Env); ok { // the creation for a quick-join, below
+		env.Creator = given.Creator
+	}
 	if join := in.Command.GetRoomJoin(); join != nil && !in.Resumed {
-		if join.Quick.GetCreate() != nil && room.Unused() { // the first quick-join to arrive creates the lobby
-			step.RunFirst(*lobby.NewQuickCreate(join.Room, join.Quick, in.Backend, env.Defaults), now)
+		// The first quick-join to arrive creates the lobby.
+		if join.Quick.GetCreate() != nil && room.Unused() && !env.LobbiesExhausted {
+			create := lobby.NewQuickCreate(join.Room, join.Quick, in.Backend, env.Defaults)
+			kernel.EnvOf[lobby.Env](create).Creator = in.User
+			step.RunFirst(*create, now)
 		}
 		in.Backend = in.Backend && !join.Seeks() // a join that searched for its lobby has only its user's rights
 	}

@@ -131,7 +131,7 @@ func decodePublish(p *link.Publish) *presence.Publish {
 
 func decodeNotifyWhen(n *link.NotifyWhen) presence.NotifyWhen {
 	return presence.NotifyWhen{User: n.GetUser(), TTL: Duration(n.GetTtlMs()), End: n.GetEnd(),
-		Hidden: decodeMask(n.GetHidden())}
+		Hidden: decodeMask(n.GetHidden()), Client: n.GetClient()}
 }
 
 func decodeContact(r *link.ContactRow) presence.RelationRow {

@@ -39,6 +39,16 @@ func (s *Step) Listing() *wire.ListedLobby {
 	return row
 }
 
+// Deserted reports whether the lobby has had members, and none of them is connected now.
+func (l *Lobby) Deserted() bool {
+	for _, seat := range l.seats {
+		if seat.Shown.State == Taken {
+			return false
+		}
+	}
+	return l.head.Numbers > 0
+}
+
 // MemberIDs returns the sorted IDs of the users whose seats make them members.
 func (l *Lobby) MemberIDs() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.seats)), func(user string) bool { return !l.IsMember(user) })

@@ -17,6 +17,12 @@ const (
 // maxPasses bounds a lobby's invites, and separately its waitlist.
 const maxPasses = 1000
 
+// Ordinary members cannot use up the invites that other members, moderators and the backend need.
+const (
+	maxInvitesPerMember = 250
+	maxInvitesByMembers = 750
+)
+
 // passes holds a lobby's invites, or its waitlist. Neither appears in entries or snapshots.
 type passes struct {
 	kind byte // of their rows
@@ -96,10 +102,15 @@ func (s *Step) expirePasses(p *passes) {
 }
 
 // Invite lets distinct users join until a given time. With hold, it also reserves seats: for all of them, or for none.
-func (s *Step) Invite(users []string, seatType string, until int64, hold bool) kernel.Reply {
+// inviter is the core.Hash of an ordinary member, or 0 for a moderator or the backend.
+func (s *Step) Invite(users []string, seatType string, until int64, hold bool, inviter uint64) kernel.Reply {
 	more := slices.DeleteFunc(slices.Clone(users), func(user string) bool { return s.invites.of[user] != nil })
 	if len(s.invites.of)+len(more) > maxPasses {
 		return kernel.Reject(core.Limit, "a lobby can have at most %d invites", maxPasses)
+	}
+	if inviter != 0 && len(more) > s.invitesLeft(inviter) {
+		return kernel.Reject(core.Limit, "a member can have at most %d open invites, and all members together %d",
+			maxInvitesPerMember, maxInvitesByMembers)
 	}
 	r := s.vacancies().checkType(seatType)
 	if hold {
@@ -109,9 +120,27 @@ func (s *Step) Invite(users []string, seatType string, until int64, hold bool) k
 		return r
 	}
 	for _, user := range users {
-		s.storePass(&s.invites, user, &Pass{Type: seatType, Until: until})
+		pass := &Pass{Type: seatType, Until: until, Inviter: inviter}
+		if renewed := s.invites.of[user]; renewed != nil && inviter != 0 {
+			pass.Inviter = renewed.Inviter
+		}
+		s.storePass(&s.invites, user, pass)
 	}
 	return kernel.Reply{}
+}
+
+// invitesLeft returns how many more users an ordinary member can invite.
+func (l *Lobby) invitesLeft(inviter uint64) int {
+	own, all := maxInvitesPerMember, maxInvitesByMembers
+	for _, pass := range l.invites.of {
+		if pass.Inviter == inviter {
+			own--
+		}
+		if pass.Inviter != 0 {
+			all--
+		}
+	}
+	return max(min(own, all), 0)
 }
 
 // JoinWaitlist adds a user to the waitlist. A user who already waits for the same type keeps their place.

@@ -128,6 +128,19 @@ namespace Muster {
 			return answer;
 		}
 
+		/// <summary>Fetches all pages of the user's scheduled messages, earliest first.</summary>
+		public async Task<List<ScheduledMessage>> ScheduledAsync(
+			CancellationToken cancel = default(CancellationToken)) {
+			var all = new List<ScheduledMessage>();
+			var request = new Scheduled { Limit = 100 };
+			do {
+				var page = await CallAsync(request, cancel);
+				all.AddRange(page.Messages);
+				request.After = page.Next;
+			} while (request.After != "");
+			return all;
+		}
+
 		/// <summary>Returns the messages to a room or user that the server has not stored yet.</summary>
 		public List<Send> Unsent(string room = "", string user = "") =>
 			Sending.Waiting(LineOf(room, user)).Select(Send.FromJson).ToList();

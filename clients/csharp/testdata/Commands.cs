@@ -60,6 +60,14 @@ static class Commands {
 		Want.Failed(late, "NOT_CONNECTED");
 	}
 
+	public static void ScheduledMessagesAreFetchedInPages() {
+		var sim = new Sim().Connected();
+		var all = sim.Client.ScheduledAsync();
+		Want.Equal(sim.Answer("scheduled", "{'messages':[{'send':{'body':1}}],'next':'n'}"), "{'limit':100}");
+		Want.Equal(sim.Answer("scheduled", "{'messages':[{'send':{'body':2}}]}"), "{'limit':100,'after':'n'}");
+		Want.All(all.Result.Select(message => message.Send.Body), "1 2");
+	}
+
 	public static void AllIsBounded() {
 		var sim = new Sim().Connected();
 		JsonValue deep = new JsonValue();

@@ -4224,6 +4224,20 @@ var Muster = class extends Target {
 			...how
 		});
 	}
+	async scheduled(room) {
+		const all = [];
+		let after;
+		do {
+			const page = await this.call("scheduled", {
+				room,
+				after,
+				limit: 100
+			});
+			all.push(...page.messages ?? []);
+			after = page.next;
+		} while (after);
+		return all;
+	}
 	get conversations() {
 		return this.#client.conversations.list;
 	}

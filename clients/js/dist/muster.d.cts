@@ -296,6 +296,8 @@ declare class Muster extends Target<MusterEvents> {
     history(of: string | {
         user: string;
     }, how?: Omit<wire.History, "room" | "user">): Promise<wire.HistoryReply>;
+    /** Fetches all pages of the user's scheduled messages, earliest first. Pass a room to get only its messages. */
+    scheduled(room?: string): Promise<wire.ScheduledMessage[]>;
     /**
      * The user's persistent rooms, most recently active first. Requires the `conversations` option. Every change creates
      * a new array, in which unchanged conversations keep their object identity.

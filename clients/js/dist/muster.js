@@ -4681,6 +4681,21 @@ var Muster = class extends Target {
 			...how
 		});
 	}
+	/** Fetches all pages of the user's scheduled messages, earliest first. Pass a room to get only its messages. */
+	async scheduled(room) {
+		const all = [];
+		let after;
+		do {
+			const page = await this.call("scheduled", {
+				room,
+				after,
+				limit: 100
+			});
+			all.push(...page.messages ?? []);
+			after = page.next;
+		} while (after);
+		return all;
+	}
 	/**
 	* The user's persistent rooms, most recently active first. Requires the `conversations` option. Every change creates
 	* a new array, in which unchanged conversations keep their object identity.

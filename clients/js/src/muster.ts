@@ -311,6 +311,17 @@ export class Muster extends Target<MusterEvents> {
   history(of: string | { user: string }, how: Omit<wire.History, "room" | "user"> = {}): Promise<wire.HistoryReply> {
     return this.call("history", { ...place(of), ...how });
   }
+  /** Fetches all pages of the user's scheduled messages, earliest first. Pass a room to get only its messages. */
+  async scheduled(room?: string): Promise<wire.ScheduledMessage[]> {
+    const all: wire.ScheduledMessage[] = [];
+    let after: string | undefined;
+    do {
+      const page: wire.ScheduledReply = await this.call("scheduled", { room, after, limit: 100 });
+      all.push(...(page.messages ?? []));
+      after = page.next;
+    } while (after);
+    return all;
+  }
 
   /**
    * The user's persistent rooms, most recently active first. Requires the `conversations` option. Every change creates

@@ -27,3 +27,17 @@ for (const [name, method, params, retried, id] of [
     assert.deepEqual(await outcome, retried ? {} : "BUSY");
   });
 }
+
+test("scheduled() fetches every page", async () => {
+  const m = client();
+  const socket = await up(m);
+  const all = m.scheduled();
+  const pages = [{ messages: [{ send: { body: 1 } }], next: "n" }, { messages: [{ send: { body: 2 } }] }];
+  for (const [i, page] of pages.entries()) {
+    await turn();
+    const { id, scheduled } = socket.of("scheduled")[i];
+    assert.deepEqual(scheduled, i ? { after: "n", limit: 100 } : { limit: 100 });
+    socket.say({ id, scheduled: page });
+  }
+  assert.deepEqual((await all).map((message) => message.send.body), [1, 2]);
+});

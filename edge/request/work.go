@@ -1,0 +1,70 @@
+package request
+
+import (
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// Work estimates from its arguments what a client's command will cost; see link.WorkPerCommand. It is charged before
+// the command runs, so that a burst of expensive commands stops early. Shards and replies add what cannot be foreseen.
+func Work(c *wire.Command) int {
+	switch m := c.Method.(type) {
+	case *wire.Command_Connect:
+		return 2*link.WorkPerCommand + link.WorkPerLookup*len(m.Connect.Watch) + link.WorkPerRoom*len(m.Connect.Rooms)
+	case *wire.Command_Watch:
+		return link.WorkPerLookup * (len(m.Watch.Add) + len(m.Watch.Remove))
+	case *wire.Command_Query:
+		return link.WorkPerLookup * len(m.Query.Users)
+	case *wire.Command_Ack:
+		return link.WorkPerRoom * len(m.Ack.Rooms)
+	case *wire.Command_Histories:
+		return link.WorkPerRoom * len(m.Histories.Rooms)
+	case *wire.Command_Audience:
+		return link.WorkPerTransfer * usersInRules(m.Audience)
+	case *wire.Command_Block:
+		return link.WorkPerTransfer * (len(m.Block.Add) + len(m.Block.Remove))
+	case *wire.Command_RoomCreate:
+		return link.WorkPerTransfer*len(m.RoomCreate.Members) + documentWork(m.RoomCreate.Document)
+	case *wire.Command_RoomAdd:
+		return link.WorkPerTransfer * len(m.RoomAdd.Users)
+	case *wire.Command_RoomRemove:
+		return link.WorkPerTransfer * len(m.RoomRemove.Users)
+	case *wire.Command_RoomMute:
+		return link.WorkPerLookup * len(m.RoomMute.Users)
+	case *wire.Command_LobbyInvite:
+		return link.WorkPerTransfer * len(m.LobbyInvite.Users)
+	case *wire.Command_LobbyReserve:
+		return link.WorkPerRoom * len(m.LobbyReserve.Users)
+	case *wire.Command_RoomSet:
+		return documentWork(m.RoomSet.Document)
+	case *wire.Command_LobbyList:
+		return filterWork(m.LobbyList.Filters)
+	case *wire.Command_RoomJoin:
+		quick := m.RoomJoin.Quick
+		return filterWork(quick.GetFilters()) + filterWork(m.RoomJoin.Others.GetFilters()) +
+			documentWork(quick.GetCreate().GetDocument())
+	}
+	return 0
+}
+
+func usersInRules(m *wire.Audience) int {
+	n := len(m.Grant)
+	for _, rule := range []*wire.Rule{
+		m.State, m.LastSeen, m.Status, m.Devices, m.Activity, m.Typing, m.Receipts, m.Add,
+	} {
+		n += len(rule.GetUsers())
+	}
+	return n
+}
+
+func documentWork(d *wire.RoomDocument) int {
+	return link.WorkPerJSONKiB * (len(d.GetPublic()) + len(d.GetMembers()) + len(d.GetOwner())) >> 10
+}
+
+func filterWork(filters []*wire.LobbyFilter) int {
+	bytes := 0
+	for _, f := range filters {
+		bytes += len(f.GetValue())
+	}
+	return link.WorkPerJSONKiB * bytes >> 10
+}

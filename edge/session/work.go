@@ -1,0 +1,51 @@
+package session
+
+import (
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/conn"
+	"muster/edge/lobby"
+	"muster/edge/request"
+)
+
+// maxLargeReplies is the number of a user's commands with a large reply that can run at once.
+const maxLargeReplies = 4
+
+// hasLargeReply reports whether a command's reply is not paged and can take megabytes. Such a command holds back the
+// later ones of its socket until it is answered, because its cost is known only then.
+func hasLargeReply(c *wire.Command) bool {
+	m := c.GetScheduled()
+	return m != nil && m.Limit == 0 && m.After == ""
+}
+
+// admitWork is the gate for the cost of commands. It charges what a command is expected to cost, or rejects the command
+// and returns false. Call it in the socket's home hub.
+func admitWork(s *conn.Socket, c *wire.Command) bool {
+	outboxAck := c.GetAck() != nil && len(c.GetAck().Rooms) == 0 // dropping it would cause redeliveries
+	switch wait := s.WorkWait(); {
+	case wait > 0 && !outboxAck:
+		s.RejectWork(c.Id, wait)
+	case hasLargeReply(c) && (s.Congested() || userOf(s.User).largeReplies >= maxLargeReplies):
+		s.Reject(c.Id, wire.CodeBusy.Error("earlier large replies have not been read yet", request.RetryDelay))
+	default:
+		s.ChargeWork(request.Work(c))
+		return true
+	}
+	return false
+}
+
+// chargeResponse charges the work that a shard reports, as far as admitWork has not foreseen it.
+func chargeResponse(s *conn.Socket, c *wire.Command, d *link.Down) {
+	if work := d.Work(); work > link.WorkPerCommand {
+		s.ChargeWork(work - request.Work(c))
+	}
+}
+
+// chargedDirectory returns a directory that charges its queries to a socket's user.
+func chargedDirectory(s *conn.Socket, directory lobby.Directory) lobby.Directory {
+	return func(up *link.Up) (*link.Down, error) {
+		d, err := directory(up)
+		s.ChargeWork(d.Work())
+		return d, err
+	}
+}
