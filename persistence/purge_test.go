@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -15,6 +16,7 @@ const marker = "Zq7-xKw93vTb"
 
 // filesWithMarker returns the kinds of files that contain the marker: sst, log or MANIFEST.
 func (h *history) filesWithMarker() []string {
+	synctest.Wait() // Pebble deletes files in the background
 	kinds := map[string]bool{}
 	for path, text := range tree(h.t, h.disk, "data") {
 		if strings.Contains(text, marker) {
@@ -92,7 +94,7 @@ func TestPurgeWaitsForReaders(t *testing.T) {
 		done := make(chan error, 1)
 		go func() { done <- h.Purge(background) }()
 		if h.pass(10 * time.Second); len(done) > 0 {
-			t.Fatal("the purge has ended while a snapshot keeps a table")
+			t.Error("the purge has ended while a snapshot keeps a table")
 		}
 		h.must(reader.Close())
 		h.must(<-done)

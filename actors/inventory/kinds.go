@@ -144,7 +144,7 @@ var Kinds = []*Kind{
 		Names: "user"},
 	{Name: "ticket blocks", Place: durable(seating.QueueKind, 'B'), Value: &seating.Blocks{}, Erasure: Anonymous},
 	{Name: "ticket", Place: durable(seating.QueueKind, 'Q'), Value: &match.Entry{}, Erasure: ByActor,
-		Names: "users", Export: "users"},
+		Names: "users user owner disconnected playing", Export: "users"},
 
 	// A channel of the Pusher protocol. An erasure drops the cached events in whose text the user's ID occurs.
 	{Name: "channel cache", Place: durable("channel", 'c'), Value: &link.ChannelEvent{}, Erasure: ByActor,
