@@ -55,7 +55,7 @@ var rules = map[string]rule{
 	},
 	"actors/chat": {
 		module:     []string{"actors/core", "actors/kernel", "actors/chat", "actors/notify", "clients/wire"},
-		thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"},
+		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/conversations": {
 		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire", "node/config"},
@@ -63,7 +63,7 @@ var rules = map[string]rule{
 	},
 	"actors/lobby/seating": {
 		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
-		thirdParty: []string{"google.golang.org/protobuf", "github.com/evanphx/json-patch"},
+		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/lobby": {
 		module: []string{
@@ -197,11 +197,8 @@ var rules = map[string]rule{
 	},
 	"clients/js": {},
 	"clients/go": {
-		module: []string{"clients/wire"},
-		thirdParty: []string{
-			"github.com/coder/websocket", "github.com/google/uuid", "github.com/evanphx/json-patch",
-			"google.golang.org/protobuf",
-		},
+		module:     []string{"clients/wire"},
+		thirdParty: []string{"github.com/coder/websocket", "github.com/google/uuid", "google.golang.org/protobuf"},
 	},
 	"clients/go/backend": {
 		thirdParty: []string{

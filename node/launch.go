@@ -11,6 +11,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/clients/wire/rawjson"
 	"muster/edge/hooks"
 	"muster/edge/request"
 	"muster/edge/secret"
@@ -80,8 +81,8 @@ func (l *launcher) ask(app, room, id string, state []byte) (result string, err e
 	}
 	from := request.Caller{App: app, User: wire.ServerUser(id), AnyUser: l.n.anyUser}
 	m := &wire.LobbyServer{Room: room, Address: a.Address}
-	if data, _ := json.Marshal(a.Data); string(data) != "null" {
-		m.Data = string(data)
+	if data := rawjson.Compact(string(a.Data)); data != "null" {
+		m.Data = data
 	}
 	c := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: m}}
 	if bad := request.Of(c).Check(from, c); bad != nil {

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	jsonpatch "github.com/evanphx/json-patch/v5"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"muster/clients/wire"
+	"muster/clients/wire/rawjson"
 )
 
 // Protocol types for lobbies.
@@ -93,14 +93,11 @@ func overlay[M proto.Message](to, from M) M {
 // patched is the parts of a document that entries tell of, after a merge patch.
 func patched(d, by *RoomDocument) *RoomDocument {
 	part := func(is, patch string) string {
-		if patch == "" {
-			return is
-		}
-		now, err := jsonpatch.MergePatch([]byte(cmp.Or(is, "{}")), []byte(patch))
+		now, err := rawjson.MergePatch(is, patch)
 		if err != nil { // the server has taken it
 			return is
 		}
-		return string(now)
+		return now
 	}
 	if d == nil && by == nil {
 		return nil

@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"reflect"
@@ -174,10 +175,13 @@ func rawJSON(v any) (string, error) {
 	if v == nil {
 		return "", nil
 	}
-	b, err := json.Marshal(v)
-	if err != nil {
+	var text bytes.Buffer
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false) // size limits count the bytes that are sent
+	if err := encoder.Encode(v); err != nil {
 		return "", err
 	}
+	b := bytes.TrimSpace(text.Bytes())
 	if why := wire.BadValue(b); why != "" {
 		return "", errors.New(why)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"muster/clients/wire"
+	"muster/clients/wire/rawjson"
 )
 
 // Bounds of a token and of what it may carry.
@@ -166,7 +167,7 @@ func (c *Claims) set(name string, raw []byte) (err error) {
 			err = fmt.Errorf("must have at most %d entries", maxCaps)
 		}
 	case "info":
-		if len(raw) > maxInfo {
+		if raw = compactIfOver(raw, maxInfo); len(raw) > maxInfo {
 			return fmt.Errorf("must be at most %d bytes", maxInfo)
 		}
 		c.Info = slices.Clone(raw)
@@ -177,7 +178,7 @@ func (c *Claims) set(name string, raw []byte) (err error) {
 	case "only":
 		c.Only, err = ids(raw, maxRooms, roomOrKind, "must be a room, or a kind such as support:*")
 	case "attributes":
-		if c.Attributes = slices.Clone(raw); !wire.ValidAttributes(raw) {
+		if c.Attributes = slices.Clone(compactIfOver(raw, wire.MaxAttributes)); !wire.ValidAttributes(c.Attributes) {
 			c.Attributes = nil // the claim may be another service's, and was always ignored
 		}
 	case "guest_ms":
@@ -251,4 +252,12 @@ func date(raw []byte) (time.Time, error) {
 	}
 	whole, part := math.Modf(f)
 	return time.Unix(int64(whole), int64(part*1e9)), nil
+}
+
+// compactIfOver removes needless escapes from a claim that exceeds its size limit. Many JWT libraries add them.
+func compactIfOver(raw []byte, limit int) []byte {
+	if len(raw) <= limit {
+		return raw
+	}
+	return []byte(rawjson.Compact(string(raw)))
 }

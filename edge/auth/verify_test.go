@@ -105,15 +105,18 @@ func TestClaims(t *testing.T) {
 		"bad watch":            {`{"sub":"alice","watch":["bob","b "],"exp":` + exp(time.Hour) + `}`, BadClaim, "watch: entry 1"},
 		"too many rooms":       {`{"sub":"alice","rooms":["r"` + strings.Repeat(`,"r"`, 100) + `],"exp":` + exp(time.Hour) + `}`, BadClaim, "rooms"},
 		"info of 1025 bytes":   {`{"sub":"alice","info":"` + strings.Repeat("x", 1023) + `","exp":` + exp(time.Hour) + `}`, BadClaim, "info"},
-		"info of 1024 bytes":   {`{"sub":"alice","info":"` + strings.Repeat("x", 1022) + `","exp":` + exp(time.Hour) + `}`, "", ""},
-		"empty jti":            {`{"sub":"alice","jti":"","exp":` + exp(time.Hour) + `}`, BadClaim, "jti"},
-		"audience unasked":     {`{"sub":"alice","aud":"web","exp":` + exp(time.Hour) + `}`, Audience, "none configured"},
-		"aud is a number":      {`{"sub":"alice","aud":1,"exp":` + exp(time.Hour) + `}`, BadClaim, "aud"},
-		"payload is a list":    {`[]`, Malformed, "payload"},
-		"payload is cut":       {`{"sub":"alice"`, Malformed, "payload"},
-		"payload is empty":     {``, Malformed, "payload"},
-		"payload not UTF-8":    {"{\"sub\":\"alice\",\"x\":\"\xff\"}", Malformed, "payload"},
-		"two payloads":         {`{"sub":"alice"}{"sub":"bob"}`, Malformed, "payload"},
+		"escaped info": {
+			`{"sub":"alice","info":"` + strings.Repeat(`\u003c`, 500) + `","exp":` + exp(time.Hour) + `}`, "", "",
+		},
+		"info of 1024 bytes": {`{"sub":"alice","info":"` + strings.Repeat("x", 1022) + `","exp":` + exp(time.Hour) + `}`, "", ""},
+		"empty jti":          {`{"sub":"alice","jti":"","exp":` + exp(time.Hour) + `}`, BadClaim, "jti"},
+		"audience unasked":   {`{"sub":"alice","aud":"web","exp":` + exp(time.Hour) + `}`, Audience, "none configured"},
+		"aud is a number":    {`{"sub":"alice","aud":1,"exp":` + exp(time.Hour) + `}`, BadClaim, "aud"},
+		"payload is a list":  {`[]`, Malformed, "payload"},
+		"payload is cut":     {`{"sub":"alice"`, Malformed, "payload"},
+		"payload is empty":   {``, Malformed, "payload"},
+		"payload not UTF-8":  {"{\"sub\":\"alice\",\"x\":\"\xff\"}", Malformed, "payload"},
+		"two payloads":       {`{"sub":"alice"}{"sub":"bob"}`, Malformed, "payload"},
 	}
 	v := verifier(t, Config{Keys: []Key{key}})
 	for name, c := range cases {

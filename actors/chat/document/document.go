@@ -3,12 +3,11 @@
 package document
 
 import (
-	jsonpatch "github.com/evanphx/json-patch/v5"
-
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
+	"muster/clients/wire/rawjson"
 )
 
 var parts = [...]struct {
@@ -46,14 +45,11 @@ func Patch(d, patches *wire.RoomDocument, role schema.Role) kernel.Reply {
 		if role < p.writer {
 			return kernel.Reject(core.Denied, "room.set.document.%s: this member is not allowed to change it", p.name)
 		}
-		if *value == "" {
-			*value = "{}"
-		}
-		merged, err := jsonpatch.MergePatch([]byte(*value), []byte(patch))
+		merged, err := rawjson.MergePatch(*value, patch)
 		if err != nil {
 			return kernel.Reject(core.BadRequest, "room.set.document.%s: %v", p.name, err)
 		}
-		if *value = string(merged); len(merged) > p.maxBytes {
+		if *value = merged; len(merged) > p.maxBytes {
 			return kernel.Reject(core.Limit, "the %s part of a room's document must be at most %d bytes",
 				p.name, p.maxBytes)
 		}

@@ -3,11 +3,10 @@ package seating
 import (
 	"cmp"
 
-	jsonpatch "github.com/evanphx/json-patch/v5"
-
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
+	"muster/clients/wire/rawjson"
 )
 
 // maxData bounds the seat data of all members together, so that a snapshot fits one frame and a step one proposal.
@@ -26,8 +25,8 @@ func (s *Step) PatchData(user string, by *wire.MemberData) (*wire.MemberData, ke
 		return nil, kernel.Reply{}
 	}
 	seat := s.seats[user]
-	public, err1 := mergePatch(seat.GetShown().GetPublic(), by.Public)
-	self, err2 := mergePatch(seat.GetSelf(), by.Self)
+	public, err1 := rawjson.MergePatch(seat.GetShown().GetPublic(), by.Public)
+	self, err2 := rawjson.MergePatch(seat.GetSelf(), by.Self)
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, kernel.Reject(core.BadRequest, "data: %v", err)
 	}
@@ -44,14 +43,6 @@ func (s *Step) PatchData(user string, by *wire.MemberData) (*wire.MemberData, ke
 		return nil, kernel.Reject(core.Limit, "a lobby's seat data must be at most %d bytes in total", maxData)
 	}
 	return &wire.MemberData{Public: public, Self: self}, kernel.Reply{}
-}
-
-func mergePatch(object, patch string) (string, error) {
-	if patch == "" {
-		return object, nil
-	}
-	merged, err := jsonpatch.MergePatch([]byte(cmp.Or(object, "{}")), []byte(patch))
-	return string(merged), err
 }
 
 // SetData stores the result of PatchData with a user's seat. A change of only the private part is not logged.
