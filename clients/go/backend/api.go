@@ -305,6 +305,7 @@ func (c *Client) ClaimTickets(ctx context.Context, pool string, r ClaimTicketsRe
 		method: "POST", path: "/v1/pools/{pool}/claim",
 		args: []any{pool},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -333,6 +334,7 @@ func (c *Client) LeaveQueue(ctx context.Context, pool string) error {
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/pools/{pool}/tickets",
 		args:    []any{pool},
+		id:      new(string),
 		asUser:  true,
 		queryID: true,
 	})
@@ -345,6 +347,7 @@ func (c *Client) JoinQueue(ctx context.Context, pool string, r JoinQueueRequest)
 		method: "POST", path: "/v1/pools/{pool}/tickets",
 		args:   []any{pool},
 		body:   &r,
+		id:     &r.ClientID,
 		asUser: true,
 	})
 }
@@ -589,6 +592,7 @@ func (c *Client) UnpinMessage(ctx context.Context, room string, offset int64) er
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}/pin",
 		args:    []any{room, offset},
+		id:      new(string),
 		asUser:  true,
 		queryID: true,
 	})
@@ -643,6 +647,7 @@ func (c *Client) QuitRoom(ctx context.Context, room string) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/rooms/{room}/quit",
 		args:    []any{room},
+		id:      new(string),
 		asUser:  true,
 		queryID: true,
 	})
@@ -720,6 +725,7 @@ func (c *Client) SetAudience(ctx context.Context, user string, r SetAudienceRequ
 		method: "POST", path: "/v1/users/{id}/audience",
 		args: []any{user},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -730,6 +736,7 @@ func (c *Client) SetBlocks(ctx context.Context, user string, r SetBlocksRequest)
 		method: "POST", path: "/v1/users/{id}/blocks",
 		args: []any{user},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -790,6 +797,7 @@ func (c *Client) Contact(ctx context.Context, user string, contact string, r Con
 		method: "POST", path: "/v1/users/{id}/contacts/{contact}",
 		args: []any{user, contact},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -810,6 +818,7 @@ func (c *Client) Conversation(ctx context.Context, user string, room string, r C
 		method: "POST", path: "/v1/users/{id}/conversations/{room}",
 		args: []any{user, room},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -819,6 +828,7 @@ func (c *Client) Device(ctx context.Context, user string, device string, r Devic
 		method: "POST", path: "/v1/users/{id}/devices/{device}",
 		args: []any{user, device},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -850,6 +860,7 @@ func (c *Client) NotifyWhen(ctx context.Context, user string, r NotifyWhenReques
 		method: "POST", path: "/v1/users/{id}/notify_when",
 		args: []any{user},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 

@@ -25,7 +25,7 @@ type call struct {
 	args         []any          // for the placeholders of the path
 	query        map[string]any // what is zero is left out
 	body         any
-	id           *string // the client id in the body
+	id           *string // the client ID, which is generated if it is empty; in the body unless queryID is set
 	asUser       bool    // it may be made in a user's name
 	queryID      bool    // it takes a client id in the query
 	once         bool    // a second one would be done, too
@@ -79,13 +79,10 @@ func (k call) target(user *string, clientID string) (target string, err error) {
 	return target, err
 }
 
-// encode is the body, with a client id if it has a place for one.
+// encode returns the body.
 func (k call) encode() ([]byte, error) {
 	if k.body == nil {
 		return nil, nil
-	}
-	if k.id != nil && *k.id == "" {
-		*k.id = newID()
 	}
 	var text bytes.Buffer
 	to := json.NewEncoder(&text)
@@ -107,7 +104,11 @@ func (k call) worth(e *Error) bool {
 type sender func(ctx context.Context, address string) (io.ReadCloser, error)
 
 func (c *Client) sender(k call) (sender, error) {
-	target, err := k.target(c.user, c.clientID)
+	queryID := c.clientID
+	if k.id != nil && k.queryID {
+		queryID = *k.id
+	}
+	target, err := k.target(c.user, queryID)
 	if err != nil {
 		return nil, err
 	}
@@ -136,8 +137,28 @@ func (c *Client) sender(k call) (sender, error) {
 	}, err
 }
 
-// do gives try one address after the other, for as long as the call is worth it.
+// do makes a call with a client ID, if it takes one. A server of an earlier release rejects the ID for some operations,
+// so a generated one is then left out.
 func (c *Client) do(ctx context.Context, k call, try func(context.Context, sender, string) error) error {
+	if k.id != nil && k.queryID {
+		*k.id = c.clientID
+	}
+	if k.id == nil || *k.id != "" {
+		return c.tryAddresses(ctx, k, try)
+	}
+	*k.id = newID()
+	err := c.tryAddresses(ctx, k, try)
+	if e, _ := errors.AsType[*Error](err); e != nil && e.Is(ErrBadRequest) && unknownID.MatchString(e.Message) {
+		*k.id = ""
+		return c.tryAddresses(ctx, k, try)
+	}
+	return err
+}
+
+var unknownID = regexp.MustCompile(`^(query: "client_id"|body\.client_id: unexpected)`)
+
+// tryAddresses gives try one address after the other, for as long as the call is worth it.
+func (c *Client) tryAddresses(ctx context.Context, k call, try func(context.Context, sender, string) error) error {
 	send, err := c.sender(k)
 	if err != nil {
 		return err

@@ -73,8 +73,8 @@ func (c *Client) As(user string) *Client {
 	return &as
 }
 
-// WithClientID returns a client that sends an idempotency key with a write that has no request body, such as QuitRoom.
-// Its other calls fail: set the ClientID of their request instead.
+// WithClientID returns a client that sends an idempotency key of your own, instead of a generated one, with a write
+// that has no request body, such as QuitRoom. Its other calls fail: set the ClientID of their request instead.
 func (c *Client) WithClientID(id string) *Client {
 	with := *c
 	with.clientID = id

@@ -125,7 +125,7 @@ func TestRequests(t *testing.T) {
 	client, n := over("200{}")
 	client.As("a&b").History(ctx, "team:x", HistoryRequest{Limit: 2, Oldest: true})
 	client.SetClaim(ctx, "auth0|5/f", SetClaimRequest{ID: "<", Priority: new(int64(0))})
-	client.Conversation(ctx, "ann", "team:x", ConversationRequest{Hidden: new(false)})
+	client.Conversation(ctx, "ann", "team:x", ConversationRequest{ClientID: "id", Hidden: new(false)})
 	client.Scheduled(ctx, "ann", ScheduledRequest{Room: "team:x"})
 	client.Events(ctx, EventsRequest{Types: []string{"a", "b"}})
 	for _, err := range []error{
@@ -144,7 +144,7 @@ func TestRequests(t *testing.T) {
 	if want := []string{
 		"a/v1/rooms/team:x/messages?limit=2&oldest=true&user=a%26b",
 		`a/v1/users/auth0%7C5%2Ff/claims{"id":"<","priority":0}`,
-		`a/v1/users/ann/conversations/team:x{"hidden":false}`,
+		`a/v1/users/ann/conversations/team:x{"client_id":"id","hidden":false}`,
 		`a/v1/users/ann/scheduled{"room":"team:x"}`,
 		"a/v1/events?types=a%2Cb",
 	}; !slices.Equal(got, want) {
@@ -202,5 +202,24 @@ func TestWithClientID(t *testing.T) {
 	}
 	if _, err := c.Send(t.Context(), "a:b", SendRequest{Body: 1}); !errors.Is(err, ErrBadRequest) {
 		t.Errorf("a call with a body did not reject the ID: %v", err)
+	}
+}
+
+// Every try of a write has the same generated ID, unless the server is too old to accept one.
+func TestGeneratedClientID(t *testing.T) {
+	for rejection, write := range map[string]func(*Client) error{
+		`query: \"client_id\" is not known`: func(c *Client) error { return c.As("ann").QuitRoom(t.Context(), "a:b") },
+		`body.client_id: unexpected property`: func(c *Client) error {
+			return c.SetAudience(t.Context(), "ann", SetAudienceRequest{})
+		},
+	} {
+		c, n := over("lost", `400{"code":107,"name":"BAD_REQUEST","message":"`+rejection+`"}`, done)
+		if err := write(c); err != nil || len(n.targets) != 3 {
+			t.Fatalf("sent %v: %v", n.targets, err)
+		}
+		try := func(i int) string { return n.targets[i][1:] + n.sents[i] }
+		if !strings.Contains(try(0), "client_id") || try(1) != try(0) || strings.Contains(try(2), "client_id") {
+			t.Errorf("sent %v with %v", n.targets, n.sents)
+		}
 	}
 }

@@ -190,14 +190,18 @@ function encode$2(call, request, as, queryId) {
 		query.set("user", as.user);
 	}
 	if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
+	const generated = !!call.id && !queryId && !fields.client_id;
+	if (generated && call.queryId) queryId = newClientId();
+	else if (generated) fields.client_id = newClientId();
 	if (queryId) query.set("client_id", queryId);
-	if (call.id) fields.client_id ||= newClientId();
 	return {
 		target: `${query}` ? `${path}?${query}` : path,
 		body: call.body ? JSON.stringify(fields) : void 0,
-		clientId: call.id ? fields.client_id : queryId
+		clientId: queryId ?? fields.client_id,
+		generated
 	};
 }
+const rejectsId = (e) => e instanceof ApiError && e.name === "BAD_REQUEST" && /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
 async function decode$1(response) {
 	const text = await response.text();
 	let said;
@@ -435,7 +439,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/pools/{pool}/claim",
 			args: [pool],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	commitMatch(pool, request, options) {
@@ -459,6 +464,7 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/pools/{pool}/tickets",
 			args: [pool],
+			id: true,
 			asUser: true,
 			queryId: true
 		}, void 0, options);
@@ -469,6 +475,7 @@ var Operations = class {
 			path: "/v1/pools/{pool}/tickets",
 			args: [pool],
 			body: true,
+			id: true,
 			asUser: true
 		}, request, options);
 	}
@@ -678,6 +685,7 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/rooms/{room}/messages/{offset}/pin",
 			args: [room, offset],
+			id: true,
 			asUser: true,
 			queryId: true
 		}, void 0, options);
@@ -724,6 +732,7 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/rooms/{room}/quit",
 			args: [room],
+			id: true,
 			asUser: true,
 			queryId: true
 		}, void 0, options);
@@ -785,7 +794,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/audience",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	setBlocks(user, request, options) {
@@ -793,7 +803,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/blocks",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	setClaim(user, request, options) {
@@ -844,7 +855,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/contacts/{contact}",
 			args: [user, contact],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	conversations(user, request, options) {
@@ -860,7 +872,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/conversations/{room}",
 			args: [user, room],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	device(user, device, request, options) {
@@ -868,7 +881,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/devices/{device}",
 			args: [user, device],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	disconnect(user, request, options) {
@@ -891,7 +905,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/notify_when",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	outbox(user, request, options) {
@@ -995,7 +1010,7 @@ var Caller = class extends Operations {
 		return other;
 	}
 	async call(call, request, options) {
-		const { target, body, clientId } = encode$2(call, request, this.#as, options?.client_id);
+		const { target, body, clientId, generated } = encode$2(call, request, this.#as, options?.client_id);
 		const { urls } = this.#options;
 		const attempt = async (left) => {
 			const at = this.#current.index;
@@ -1015,7 +1030,15 @@ var Caller = class extends Operations {
 				throw e;
 			}
 		};
-		return this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+		try {
+			return await this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+		} catch (e) {
+			if (generated && rejectsId(e)) return this.call({
+				...call,
+				id: false
+			}, request, options);
+			throw e;
+		}
 	}
 	async #send(call, url, body, ms, outer) {
 		outer?.throwIfAborted();

@@ -3023,7 +3023,7 @@ interface Call {
 interface CallOptions {
     /** Aborts the call, which then rejects with the signal's reason. The request may still have been applied. */
     signal?: AbortSignal;
-    /** The idempotency key for a write that has no request body, such as `quitRoom`. Other calls reject it. */
+    /** Replaces the generated idempotency key of a write without a body, such as `quitRoom`. Other calls reject it. */
     client_id?: string;
 }
 interface SignerOptions {

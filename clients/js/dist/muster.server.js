@@ -196,14 +196,19 @@ function encode$2(call, request, as, queryId) {
 		query.set("user", as.user);
 	}
 	if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
+	const generated = !!call.id && !queryId && !fields.client_id;
+	if (generated && call.queryId) queryId = newClientId();
+	else if (generated) fields.client_id = newClientId();
 	if (queryId) query.set("client_id", queryId);
-	if (call.id) fields.client_id ||= newClientId();
 	return {
 		target: `${query}` ? `${path}?${query}` : path,
 		body: call.body ? JSON.stringify(fields) : void 0,
-		clientId: call.id ? fields.client_id : queryId
+		clientId: queryId ?? fields.client_id,
+		generated
 	};
 }
+/** @internal Whether a server of an earlier release has rejected a request because it takes no `client_id`. */
+const rejectsId = (e) => e instanceof ApiError && e.name === "BAD_REQUEST" && /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
 /** @internal Reads an answer. */
 async function decode$1(response) {
 	const text = await response.text();
@@ -526,7 +531,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/pools/{pool}/claim",
 			args: [pool],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/**
@@ -559,6 +565,7 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/pools/{pool}/tickets",
 			args: [pool],
+			id: true,
 			asUser: true,
 			queryId: true
 		}, void 0, options);
@@ -573,6 +580,7 @@ var Operations = class {
 			path: "/v1/pools/{pool}/tickets",
 			args: [pool],
 			body: true,
+			id: true,
 			asUser: true
 		}, request, options);
 	}
@@ -838,6 +846,7 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/rooms/{room}/messages/{offset}/pin",
 			args: [room, offset],
+			id: true,
 			asUser: true,
 			queryId: true
 		}, void 0, options);
@@ -889,6 +898,7 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/rooms/{room}/quit",
 			args: [room],
+			id: true,
 			asUser: true,
 			queryId: true
 		}, void 0, options);
@@ -969,7 +979,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/audience",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/** Block or unblock users. A block hides both users from each other and overrides all privacy rules. */
@@ -978,7 +989,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/blocks",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/**
@@ -1048,7 +1060,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/contacts/{contact}",
 			args: [user, contact],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/**
@@ -1069,7 +1082,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/conversations/{room}",
 			args: [user, room],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/** Register or unregister a device for push notifications. */
@@ -1078,7 +1092,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/devices/{device}",
 			args: [user, device],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/**
@@ -1114,7 +1129,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/notify_when",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/**
@@ -1248,7 +1264,7 @@ var Caller = class extends Operations {
 		return other;
 	}
 	async call(call, request, options) {
-		const { target, body, clientId } = encode$2(call, request, this.#as, options?.client_id);
+		const { target, body, clientId, generated } = encode$2(call, request, this.#as, options?.client_id);
 		const { urls } = this.#options;
 		const attempt = async (left) => {
 			const at = this.#current.index;
@@ -1268,7 +1284,15 @@ var Caller = class extends Operations {
 				throw e;
 			}
 		};
-		return this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+		try {
+			return await this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+		} catch (e) {
+			if (generated && rejectsId(e)) return this.call({
+				...call,
+				id: false
+			}, request, options);
+			throw e;
+		}
 	}
 	async #send(call, url, body, ms, outer) {
 		outer?.throwIfAborted();

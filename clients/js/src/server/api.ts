@@ -239,7 +239,7 @@ export abstract class Operations {
    * 60 seconds.
    */
   claimTickets(pool: string, request?: ClaimTicketsRequest, options?: CallOptions): Promise<QueueClaimReply> {
-    return this.call({ method: "POST", path: "/v1/pools/{pool}/claim", args: [pool], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/pools/{pool}/claim", args: [pool], body: true, id: true }, request, options);
   }
 
   /**
@@ -260,7 +260,7 @@ export abstract class Operations {
    * is idempotent.
    */
   leaveQueue(pool: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/pools/{pool}/tickets", args: [pool], asUser: true, queryId: true }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/pools/{pool}/tickets", args: [pool], id: true, asUser: true, queryId: true }, undefined, options);
   }
 
   /**
@@ -268,7 +268,7 @@ export abstract class Operations {
    * operation is idempotent.
    */
   joinQueue(pool: string, request?: JoinQueueRequest, options?: CallOptions): Promise<Ticket> {
-    return this.call({ method: "POST", path: "/v1/pools/{pool}/tickets", args: [pool], body: true, asUser: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/pools/{pool}/tickets", args: [pool], body: true, id: true, asUser: true }, request, options);
   }
 
   /**
@@ -412,7 +412,7 @@ export abstract class Operations {
 
   /** Unpin a message. Unpinning a message that is not pinned changes nothing. */
   unpinMessage(room: string, offset: number, options?: CallOptions): Promise<void> {
-    return this.call({ method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}/pin", args: [room, offset], asUser: true, queryId: true }, undefined, options);
+    return this.call({ method: "DELETE", path: "/v1/rooms/{room}/messages/{offset}/pin", args: [room, offset], id: true, asUser: true, queryId: true }, undefined, options);
   }
 
   /** Pin a message. Pinning a message that is already pinned changes nothing. */
@@ -437,7 +437,7 @@ export abstract class Operations {
 
   /** Quit a room as a user. The room's log records that the user left, not that they were removed. */
   quitRoom(room: string, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/rooms/{room}/quit", args: [room], asUser: true, queryId: true }, undefined, options);
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/quit", args: [room], id: true, asUser: true, queryId: true }, undefined, options);
   }
 
   /** Mark a room as read for a user. */
@@ -484,12 +484,12 @@ export abstract class Operations {
    * rules.
    */
   setAudience(user: string, request?: SetAudienceRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/audience", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/audience", args: [user], body: true, id: true }, request, options);
   }
 
   /** Block or unblock users. A block hides both users from each other and overrides all privacy rules. */
   setBlocks(user: string, request?: SetBlocksRequest, options?: CallOptions): Promise<Results> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/blocks", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/blocks", args: [user], body: true, id: true }, request, options);
   }
 
   /**
@@ -532,7 +532,7 @@ export abstract class Operations {
    * approve a request.
    */
   contact(user: string, contact: string, request: ContactRequest, options?: CallOptions): Promise<HandshakeReply> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/contacts/{contact}", args: [user, contact], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/contacts/{contact}", args: [user, contact], body: true, id: true }, request, options);
   }
 
   /**
@@ -545,12 +545,12 @@ export abstract class Operations {
 
   /** Mute or hide a conversation, or mark it as unread. */
   conversation(user: string, room: string, request?: ConversationRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/conversations/{room}", args: [user, room], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/conversations/{room}", args: [user, room], body: true, id: true }, request, options);
   }
 
   /** Register or unregister a device for push notifications. */
   device(user: string, device: string, request?: DeviceRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/devices/{device}", args: [user, device], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/devices/{device}", args: [user, device], body: true, id: true }, request, options);
   }
 
   /**
@@ -575,7 +575,7 @@ export abstract class Operations {
    * if they may see the other user at that time.
    */
   notifyWhen(user: string, request: NotifyWhenRequest, options?: CallOptions): Promise<void> {
-    return this.call({ method: "POST", path: "/v1/users/{id}/notify_when", args: [user], body: true }, request, options);
+    return this.call({ method: "POST", path: "/v1/users/{id}/notify_when", args: [user], body: true, id: true }, request, options);
   }
 
   /**

@@ -58,14 +58,23 @@ export function encode(call: Call, request: object | undefined, as: { user: stri
     query.set("user", as.user);
   }
   if (queryId && !call.queryId) throw bad(`${call.method} ${call.path} takes no client_id in its options`);
+  const generated = !!call.id && !queryId && !fields.client_id;
+  if (generated && call.queryId) queryId = newClientId();
+  else if (generated) fields.client_id = newClientId();
   if (queryId) query.set("client_id", queryId);
-  if (call.id) fields.client_id ||= newClientId();
   return {
     target: `${query}` ? `${path}?${query}` : path,
     body: call.body ? JSON.stringify(fields) : undefined,
-    clientId: call.id ? (fields.client_id as string) : queryId,
+    clientId: queryId ?? (fields.client_id as string | undefined),
+    generated,
   };
 }
+
+/** @internal Whether a server of an earlier release has rejected a request because it takes no `client_id`. */
+export const rejectsId = (e: unknown): boolean =>
+  e instanceof ApiError &&
+  e.name === "BAD_REQUEST" &&
+  /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
 
 /** @internal Reads an answer. */
 export async function decode(response: Response): Promise<unknown> {

@@ -1,5 +1,5 @@
 import { Operations } from "./api.js";
-import { ApiError, decode, encode, passing, undone } from "./call.js";
+import { ApiError, decode, encode, passing, rejectsId, undone } from "./call.js";
 import type { Call, CallOptions } from "./operation.js";
 
 /** Options for `new Backend`. */
@@ -66,7 +66,7 @@ export class Caller extends Operations {
   }
 
   protected async call<T>(call: Call, request: object | undefined, options: CallOptions | undefined): Promise<T> {
-    const { target, body, clientId } = encode(call, request, this.#as, options?.client_id);
+    const { target, body, clientId, generated } = encode(call, request, this.#as, options?.client_id);
     const { urls } = this.#options;
     const attempt = async (left: number) => {
       const at = this.#current.index;
@@ -86,7 +86,12 @@ export class Caller extends Operations {
         throw e;
       }
     };
-    return this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+    try {
+      return await this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+    } catch (e) {
+      if (generated && rejectsId(e)) return this.call({ ...call, id: false }, request, options);
+      throw e;
+    }
   }
 
   async #send(call: Call, url: string, body: string | undefined, ms: number, outer: AbortSignal | undefined) {

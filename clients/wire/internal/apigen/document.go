@@ -159,8 +159,8 @@ func (a *api) operation(method, path string, d described) *operation {
 	if o.body = d.RequestBody.Content != nil; o.body {
 		body := a.resolve(d.RequestBody.json())
 		request.fields = append(request.fields, a.fields(body, request.name, false)...)
-		o.id = wire.SpecOfOperation(d.OperationID).GetRetry() == wire.CommandSpec_CLIENT_ID
 	}
+	o.id = wire.SpecOfOperation(d.OperationID).Deduplicates()
 	if o.body || len(request.fields) > 0 {
 		o.request, a.objects[request.name] = request, request
 	}
