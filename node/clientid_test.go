@@ -104,12 +104,13 @@ func TestClientIDs(t *testing.T) {
 			t.Errorf("the first attempt returned %s, and the second %s", first, second)
 		}
 	})
-	t.Run("a rejected attempt does not count", func(t *testing.T) {
+	t.Run("a rejection is final", func(t *testing.T) {
 		join := `{"queue.join":{"pool":"duel","client_id":"` + newID() + `"}}`
 		runStep(t, n, "kim", `queue.join {"pool":"solo"}`)
 		answers(t, alone(t, n, must(n.Token("kim")), "", join), "ELSEWHERE")
 		runStep(t, n, "kim", `queue.leave {"pool":"solo"}`)
-		answers(t, alone(t, n, must(n.Token("kim")), "", join), "waiting")
+		answers(t, alone(t, n, must(n.Token("kim")), "", join), "ELSEWHERE")
+		runStep(t, n, "kim", `queue.join {"pool":"duel","client_id":"`+newID()+`"}`)
 	})
 	t.Run("an ID cannot be reused, malformed or expired", func(t *testing.T) {
 		for _, command := range []string{

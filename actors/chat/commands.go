@@ -23,7 +23,7 @@ type Command[M any] struct {
 
 	// Retry replaces the default answer to a retry. It is called only if the caller still has Access.
 	Retry func(s *Step, me *schema.Member, m M, first *kernel.DedupeRecord) kernel.Reply
-	// OwnDedupe means that Handle recognizes retries itself, so the room does not record the client ID.
+	// OwnDedupe means that Handle checks and records the client ID itself. See answerOwnRetry.
 	OwnDedupe bool
 }
 
@@ -79,13 +79,23 @@ func methodName[T any](get func(*wire.Command) *T) string {
 
 func (s *Step) handleCommand() kernel.Reply {
 	s.command = commands[s.In.Command.Name()]
-	if s.In.ClientID.IsZero() || s.command != nil && s.command.ownDedupe {
-		return s.dispatch()
+	switch {
+	case s.In.ClientID.IsZero():
+	case s.command == nil || !s.command.ownDedupe:
+		return s.dispatchOnce()
+	default:
+		if r, isRetry := s.answerOwnRetry(); isRetry {
+			return r
+		}
 	}
-	return s.dispatchOnce()
+	return s.dispatch()
 }
 
+// dispatch runs a command that is not a retry.
 func (s *Step) dispatch() kernel.Reply {
+	if !s.In.Veto.OK() {
+		return s.In.Veto
+	}
 	if s.ext != nil {
 		return s.ext.HandleCommand()
 	}

@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/schema"
+	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -30,6 +31,12 @@ func handleCreate(s *Step, _ *schema.Member, m *wire.RoomCreate) kernel.Reply {
 func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 	if s.head.EndedAt != 0 {
 		return s.room.rejectUnknown()
+	}
+	if r := checkClientSettings(s, m.Settings); !r.OK() {
+		return r
+	}
+	if m.Settings.GetLobby() == nil && s.Env.Defaults.GetLobby() == nil && (m.Type != "" || m.Data != nil) {
+		return kernel.Reject(core.BadRequest, "room.create: type and data require a lobby")
 	}
 	s.initialize(m.Settings)
 	var owner []string

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 
-	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -54,9 +53,16 @@ func (s *Step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
 	return kernel.Reply{Body: &wire.Reply{}}
 }
 
-// dedupeMessage is the deduplication for commands that write a message. It returns false if the client ID is new.
-func (s *Step) dedupeMessage(me *schema.Member, clientID string) (_ kernel.Reply, answered bool) {
-	first := &kernel.DedupeRecord{}
+// answerOwnRetry recognizes a retry of room.create, send or edit. It precedes the command's Access, because a message
+// that was stored must not be reported as rejected after its author has left.
+func (s *Step) answerOwnRetry() (_ kernel.Reply, isRetry bool) {
+	switch {
+	case !s.room.Exists():
+		return kernel.Reply{}, false
+	case s.In.Command.GetRoomCreate() != nil:
+		return s.Execute(), true
+	}
+	me, first := s.Member(s.In.User), &kernel.DedupeRecord{}
 	maybeKnown := me.NewestId == nil || bytes.Compare(s.In.ClientID[:], me.NewestId) <= 0
 	switch known := maybeKnown && s.Rows.Get(s.dedupeRow(), first); {
 	case known && first.At < s.head.CreatedAt:
@@ -64,10 +70,9 @@ func (s *Step) dedupeMessage(me *schema.Member, clientID string) (_ kernel.Reply
 	case known && first.Digest != s.In.Digest:
 		return kernel.RejectReusedID(), true
 	case first.Offset != 0:
-		return s.replyWithEntry(clientID, first.Offset, first.At), true
+		return s.replyWithEntry(wire.WrittenBy(s.In.Command).ClientID, first.Offset, first.At), true
 	}
-	r := s.CheckClientID()
-	return r, !r.OK()
+	return kernel.Reply{}, false
 }
 
 // CheckClientID rejects a client ID if the room could not tell whether it has seen it before.

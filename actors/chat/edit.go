@@ -17,7 +17,7 @@ func init() {
 
 // handleEdit replaces a message's body, once per client ID.
 func handleEdit(s *Step, me *schema.Member, m *wire.Edit) kernel.Reply {
-	if r, answered := s.dedupeMessage(me, m.ClientId); answered {
+	if r := s.CheckClientID(); !r.OK() {
 		return r
 	}
 	target := s.reader(me).Message(m.Offset)

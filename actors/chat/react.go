@@ -3,6 +3,7 @@ package chat
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
@@ -36,6 +37,7 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 		return CanSend(s, me)
 	}
 	counts, keys := reader.Reactions(target)
+	m = &wire.React{Offset: m.Offset, Key: storedKey(m.Key, keys, counts), End: m.End}
 	if slices.Contains(keys, m.Key) == m.End {
 		if counts, keys = countReaction(counts, m), toggleKey(keys, m); !m.End && len(counts) > limits.ReactionKeys {
 			return kernel.Reject(core.Limit, "a message can have at most %d different reactions", limits.ReactionKeys)
@@ -45,6 +47,28 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: history.MarkOwn(counts, keys)}
 	s.publish(&wire.Push{Reacted: []*wire.Reacted{result}}, s.In.User)
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
+}
+
+// storedKey returns the form of a key that the caller or the message already uses, or else the key. Keyboards differ in
+// whether they add the variation selector U+FE0F to an emoji. An earlier release may have stored both forms, so an
+// exact match comes first.
+func storedKey(key string, own []string, counts []*wire.Reaction) string {
+	all := make([]string, len(counts))
+	for i, r := range counts {
+		all[i] = r.Key
+	}
+	bare := strings.ReplaceAll(key, "\ufe0f", "")
+	for _, stored := range [][]string{own, all} {
+		if slices.Contains(stored, key) {
+			return key
+		}
+		for _, other := range stored {
+			if strings.ReplaceAll(other, "\ufe0f", "") == bare {
+				return other
+			}
+		}
+	}
+	return key
 }
 
 func retryReact(s *Step, me *schema.Member, m *wire.React, _ *kernel.DedupeRecord) kernel.Reply {

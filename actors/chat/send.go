@@ -19,11 +19,13 @@ func init() {
 
 // handleSend posts a message, once per client ID. The first message to a user opens their direct room.
 func handleSend(s *Step, me *schema.Member, m *wire.Send) kernel.Reply {
-	if peer := s.missingPeer(me); peer != "" {
-		return s.openDirectRoom(peer)
-	}
-	if r, answered := s.dedupeMessage(me, m.ClientId); answered {
+	switch r, peer := s.CheckClientID(), s.missingPeer(me); {
+	case !r.OK():
 		return r
+	case peer != "" && m.ReplyTo > s.head.Offset: // a rejected message must not open the room
+		return rejectNoMessage("send.reply_to")
+	case peer != "":
+		return s.openDirectRoom(peer)
 	}
 	return s.postMessage(me, m)
 }

@@ -40,11 +40,15 @@ func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 	case m.IfVer != 0 && m.IfVer != s.head.Ver:
 		r = s.ReplyWithState()
 		r.Code, r.Message = core.Conflict, "the room has changed since if_ver"
+		r.Recurs = m.IfVer < s.head.Ver // so that a retry also gets the state
 	case m.Settings.GetLobby() == nil:
 	case !s.extended():
 		return kernel.Reject(core.BadRequest, "room.set.settings.lobby: an existing room cannot become a lobby")
 	default:
 		r = s.ext.CheckSettings(m.Settings.Lobby)
+	}
+	if r.OK() {
+		r = checkClientSettings(s, m.Settings)
 	}
 	if !r.OK() {
 		return r
@@ -94,9 +98,7 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 // applySettings stores a change of the settings, and returns it as applied.
 func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	current, defaults := s.room.settings, s.Env.Defaults
-	if change = proto.CloneOf(change); change != nil && !isApplication(s) {
-		restrictSettings(change, current, defaults)
-	}
+	change = proto.CloneOf(change)
 	if change.GetKeepMs() == wire.NoEnd && change.KeepBytes == nil && current.KeepBytes == nil {
 		// The built-in size limit would delete history that is meant to be kept forever.
 		change.KeepBytes = new(cmp.Or(defaults.GetKeepBytes(), wire.NoEnd))
@@ -107,25 +109,40 @@ func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	return change
 }
 
-// restrictSettings limits a client's change to what the defaults of the room's kind allow.
-func restrictSettings(change, current, defaults *wire.RoomSettings) {
-	capLimit(change.KeepMs, current.GetKeepMs(), defaults.GetKeepMs(), uint64(limits.KeepFor.Milliseconds()))
-	capLimit(change.KeepBytes, current.GetKeepBytes(), defaults.GetKeepBytes(), limits.KeepBytes)
-	capLimit(change.MaxMembers, current.GetMaxMembers(), defaults.GetMaxMembers(), limits.Members)
-	if change.Lobby != nil && defaults.GetLobby().GetServer() != "" {
-		change.Lobby.Server = ""
+// checkClientSettings rejects a client's change, which may be nil, if the defaults of the room's kind do not allow it.
+// The room's current values are always allowed, so a client can send back the settings that it received.
+func checkClientSettings(s *Step, change *wire.RoomSettings) kernel.Reply {
+	now, kind, name := s.room.settings, s.Env.Defaults, ""
+	if !s.room.Exists() {
+		now = kind
 	}
-	if change.Lobby != nil && defaults.GetLobby().GetOwner() != "" {
-		change.Lobby.Owner = ""
+	switch {
+	case isApplication(s):
+	case raises(change.GetKeepMs(), now.GetKeepMs(), kind.GetKeepMs(), uint64(limits.KeepFor.Milliseconds())):
+		name = "keep_ms"
+	case raises(change.GetKeepBytes(), now.GetKeepBytes(), kind.GetKeepBytes(), limits.KeepBytes):
+		name = "keep_bytes"
+	case raises(change.GetMaxMembers(), now.GetMaxMembers(), kind.GetMaxMembers(), limits.Members):
+		name = "max_members"
+	case overrides(change.GetLobby().GetServer(), now.GetLobby().GetServer(), kind.GetLobby().GetServer()):
+		name = "lobby.server"
+	case overrides(change.GetLobby().GetOwner(), now.GetLobby().GetOwner(), kind.GetLobby().GetOwner()):
+		name = "lobby.owner"
 	}
+	if name != "" {
+		return kernel.Reject(core.Denied, "settings.%s: only the backend can go beyond the default of this kind", name)
+	}
+	return kernel.Reply{}
 }
 
-// capLimit caps a requested limit at the kind's default, or at the room's current limit if that is higher. A client
-// that sends back the settings it received must not undo what the backend has raised. Zero means builtIn.
-func capLimit[N uint32 | uint64](requested *N, current, ofKind, builtIn N) {
-	if requested != nil {
-		*requested = min(*requested, max(cmp.Or(current, builtIn), cmp.Or(ofKind, builtIn)))
-	}
+// raises reports whether a requested limit exceeds both the room's and its kind's. Zero means builtIn.
+func raises[N uint32 | uint64](requested, current, ofKind, builtIn N) bool {
+	return requested > max(cmp.Or(current, builtIn), cmp.Or(ofKind, builtIn))
+}
+
+// overrides reports whether a request changes a setting that the room's kind has fixed.
+func overrides(requested, current, ofKind string) bool {
+	return requested != "" && ofKind != "" && requested != current
 }
 
 func (s *Step) patchDocument(patches *wire.RoomDocument, role schema.Role) kernel.Reply {

@@ -46,20 +46,25 @@ func TestClientsCannotRaiseOrUndoLimits(t *testing.T) {
 	}
 	w := newWorld(t)
 	w.create()
+	defaults := settings(uint64(limits.KeepFor.Milliseconds()), limits.KeepBytes, limits.Members)
 	highest := settings(wire.NoEnd, wire.NoEnd, wire.MaxMembers)
 	raised := settings(wire.MaxKeepMs, 5*limits.KeepBytes, 2*limits.Members)
 	for _, c := range []struct {
 		user        string
 		asked, want *wire.RoomSettings
 	}{
-		{"ann", highest, settings(uint64(limits.KeepFor.Milliseconds()), limits.KeepBytes, limits.Members)},
+		{"ann", defaults, defaults},
+		{"ann", settings(wire.NoEnd, limits.KeepBytes, limits.Members), defaults},
+		{"ann", settings(*defaults.KeepMs, wire.NoEnd, limits.Members), defaults},
+		{"ann", settings(*defaults.KeepMs, limits.KeepBytes, wire.MaxMembers), defaults},
 		{"", raised, raised},
 		{"ann", raised, raised},
 		{"ann", highest, raised},
 	} {
-		got := w.set(c.user, &wire.RoomSet{Settings: c.asked}).Reply.Body.GetRoomSet().GetSettings()
-		if !proto.Equal(got, c.want) {
-			t.Errorf("%q asked for %v and got %v, want %v", c.user, c.asked, got, c.want)
+		r := w.set(c.user, &wire.RoomSet{Settings: c.asked}).Reply
+		got := Restore("team:a", w.rows, 1).Settings()
+		if !proto.Equal(got, c.want) || r.OK() != proto.Equal(c.asked, c.want) {
+			t.Errorf("%q asked for %v and got %v (%s), want %v", c.user, c.asked, got, r.Message, c.want)
 		}
 	}
 }

@@ -90,6 +90,8 @@ func (s *schedule) handleSend(in *kernel.Input) kernel.Reply {
 	case known && record.Digest != in.Digest:
 		return kernel.RejectReusedID()
 	case known:
+	case !in.Veto.OK():
+		return in.Veto
 	case in.ClientID.Expired(s.now):
 		return kernel.RejectExpiredID()
 	case Find(s.rows, m.Room) == nil:

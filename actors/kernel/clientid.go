@@ -50,18 +50,23 @@ func RejectReusedID() Reply {
 // Deduplicate calls apply unless the command's client ID was applied before, and records the ID if apply succeeds.
 // apply may set the record's Offset to identify its result. For a retry, it calls repeat with that record instead.
 //
-// A command that waits is recorded in its first step. If it is rejected when it resumes, the record is deleted.
+// A command that waits is recorded in its first step. If it is rejected when it resumes, the record is deleted. The
+// shard records rejections; see Outcomes.
 func Deduplicate(now int64, in *Input, rows core.Rows, out *Output, apply, repeat func(*DedupeRecord) Reply) Reply {
 	record, row := &DedupeRecord{}, DedupeRow(in.User, in.ClientID)
 	switch {
-	case in.ClientID.IsZero():
+	case in.ClientID.IsZero() && in.Veto.OK():
 		return apply(record)
+	case in.ClientID.IsZero():
+		return in.Veto
 	case in.Resumed:
 	case rows.Get(row, record):
 		if record.Digest != in.Digest {
 			return RejectReusedID()
 		}
 		return repeat(record)
+	case !in.Veto.OK():
+		return in.Veto
 	case in.ClientID.Expired(now):
 		return RejectExpiredID()
 	}

@@ -12,4 +12,5 @@
 //	actor.go     Actor, Kind and the idle timer
 //	step.go      Input, Output and Reply
 //	clientid.go  client IDs, which make commands idempotent; kernel.proto has their stored record
+//	outcomes.go  the bounded list of a caller's rejections
 package kernel

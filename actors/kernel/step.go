@@ -22,6 +22,7 @@ type Input struct {
 	Command  *wire.Command // already validated by an edge node
 	ClientID ClientID      // the command's client_id; zero if it has none
 	Digest   uint64        // a hash of the parts of the command that a retry must not change
+	Veto     Reply         // unless it is OK: the answer to the command, except if ClientID was already applied
 
 	From    string        // the ID of the actor that sent Message
 	Message proto.Message // of a type in Kind.Messages
@@ -114,6 +115,7 @@ type Reply struct {
 	Data    string // with a rejection: JSON for the client
 	Body    *wire.Reply
 	Refused []string // users for whom the command hit the limit in Message; it succeeded for all others
+	Recurs  bool     // with a rejection: every copy of the command would be rejected too, so it need not be recorded
 }
 
 // Reject returns a reply with an error code and a formatted message.

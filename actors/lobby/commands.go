@@ -67,12 +67,14 @@ func rejectNoSeat() kernel.Reply {
 
 // checkTerm rejects a command that names an owner's term that is over, even if the same user is the owner again.
 func (s *step) checkTerm() kernel.Reply {
-	seats := s.seats()
-	if seats == nil {
+	m, _ := s.chat.Request().(interface{ GetTerm() uint64 })
+	if m == nil || m.GetTerm() == 0 || !s.room.Exists() || !s.callerHas(schema.Ordinary) {
 		return kernel.Reply{}
 	}
-	m, _ := s.chat.Request().(interface{ GetTerm() uint64 })
-	if m != nil && m.GetTerm() != 0 && m.GetTerm() != seats.Term() && s.callerHas(schema.Ordinary) {
+	switch seats := s.seats(); {
+	case seats == nil:
+		return kernel.Reject(core.BadRequest, "term: the room %s is not a lobby", s.room.ID())
+	case m.GetTerm() != seats.Term():
 		return kernel.Reject(core.Conflict, "term %d is outdated: the lobby is in term %d", m.GetTerm(), seats.Term())
 	}
 	return kernel.Reply{}
@@ -123,12 +125,15 @@ func (s *step) handleStart(m *wire.LobbyStart) kernel.Reply {
 	return s.finishLifecycleCommand(s.seats().Start(s.caller()))
 }
 
-// handleOwner makes another member the owner, or names the owner's successors.
+// handleOwner makes another member the owner, names the owner's successors, or does both.
 func (s *step) handleOwner(m *wire.LobbyOwner) kernel.Reply {
 	if m.User == "" {
 		return s.finishLifecycleCommand(s.seats().NameSuccessors(m.Successors))
 	}
 	r := s.seats().CheckOwner(m.User)
+	if r.OK() && len(m.Successors) > 0 {
+		r = s.seats().NameSuccessors(m.Successors)
+	}
 	if r.OK() && m.User != s.room.Head().Owner {
 		s.chat.LogMembers(s.setOwner(nil, m.User))
 	}

@@ -1,6 +1,7 @@
 package lobby
 
 import (
+	"cmp"
 	"slices"
 
 	"muster/actors/chat/schema"
@@ -31,14 +32,36 @@ func joiners(in *kernel.Input) (users []string) {
 
 // StillWaits implements kernel.Waiter.
 func (r *Room) StillWaits(in *kernel.Input) bool {
+	return needsProbe(in) && r.probes.Unanswered(in.User) || r.hasPendingSeats(in)
+}
+
+func (r *Room) hasPendingSeats(in *kernel.Input) bool {
 	return r.seats != nil && r.Settings().Lobby.GetGroup() != "" && slices.ContainsFunc(joiners(in), r.seats.IsPending)
+}
+
+// needsProbe reports whether a command joins, or must not overtake a join.
+func needsProbe(in *kernel.Input) bool {
+	return in.Command.GetRoomJoin() != nil || in.Command.GetRoomQuit() != nil
+}
+
+// awaitsProbe reports whether the command must not run yet, because it joins with seats that a switch to another lobby
+// may be about to replace. It then sets the output. See seating.Probes.
+func (s *step) awaitsProbe() bool {
+	in, group := s.chat.In, s.room.Settings().Lobby.GetGroup()
+	if group == "" || !needsProbe(in) {
+		return false
+	}
+	seated := slices.DeleteFunc(joiners(in), func(user string) bool { return !s.seats().IsMember(user) })
+	next := s.room.probes.Admit(s.chat.Now, in, seated, &seating.Holding{Group: group}, &s.chat.Out)
+	s.chat.In = cmp.Or(next, in)
+	return next == nil
 }
 
 // awaitsGroup reports whether the command must not run, because its seats are pending or were not granted. It then
 // sets the output.
 func (s *step) awaitsGroup() bool {
 	in := s.chat.In
-	if s.seats() != nil && s.room.StillWaits(in) && (in.Backend || s.Expects(in.User)) {
+	if s.seats() != nil && s.room.hasPendingSeats(in) && (in.Backend || s.Expects(in.User)) {
 		s.chat.Out.Wait = true
 		return true
 	}

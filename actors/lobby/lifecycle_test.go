@@ -171,15 +171,15 @@ func TestOwnerPolicies(t *testing.T) {
 }
 
 func TestKindDecidesWhoHosts(t *testing.T) {
-	h, c := emptyHall(t), &wire.RoomCreate{Settings: &wire.RoomSettings{}}
-	c.Settings.Lobby = &wire.LobbySettings{Server: "owner", Owner: "oldest"}
 	defaults := &wire.RoomSettings{Lobby: &wire.LobbySettings{Server: "hook", Owner: "none"}}
-	got := h.step(&kernel.Input{
-		Caller: actorstest.As("ann"), Command: &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: c}},
-		Env: &Env{Env: chat.Env{Defaults: defaults}},
-	}).Reply.Body.GetRoomCreate().GetSettings().GetLobby()
-	if got.GetServer() != "hook" || got.GetOwner() != "none" {
-		t.Errorf("a client has chosen: %v", got)
+	for settings, want := range map[string]core.Code{
+		`"server":"owner"`: core.Denied, `"owner":"oldest"`: core.Denied, `"server":"hook","owner":"none"`: core.OK,
+	} {
+		create := actorstest.Command("ann", `"room.create":{"settings":{"lobby":{`+settings+`}}}`)
+		create.Env = &Env{Env: chat.Env{Defaults: defaults}}
+		if r := emptyHall(t).step(create).Reply; r.Code != want {
+			t.Errorf("a client asked for %s: %v", settings, r)
+		}
 	}
 }
 

@@ -171,6 +171,18 @@ func (s *step) joinAfterLookup(m *wire.RoomJoin) (r kernel.Reply) {
 	return r
 }
 
+// discardUnusedLobby undoes the creation of a lobby by a quick-join that is then rejected, unless someone has joined.
+func (s *step) discardUnusedLobby() {
+	r := s.chat.Out.Reply
+	if !s.env.Founder || r.OK() || r.Code == core.Busy || !s.room.Exists() {
+		return
+	}
+	unused := s.room.Head().LastJoin == 0
+	if s.seats().EachExpected(func(string) { unused = false }); unused {
+		s.chat.Discard()
+	}
+}
+
 func (s *step) matchesSearch(m *wire.QuickJoin) bool {
 	q, err := query.ParseQuick(m)
 	row := s.lastProjection().listing

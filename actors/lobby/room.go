@@ -35,6 +35,7 @@ type state struct {
 	seats      *seating.Lobby // nil until it is needed
 	projection *projection    // as of the last step; nil until it is needed
 	rejections seating.Rejections
+	probes     seating.Probes
 
 	reconciled bool  // the lobby has had a timer since it was restored, and since its occupants last changed
 	awake      bool  // the lobby must stay in memory

@@ -17,6 +17,9 @@ type Env struct {
 	World  seating.World // needed if the room is a lobby or may become one
 	Party  seating.Party
 	Random uint64 // unpredictable, for a new code
+
+	SessionFull bool // the caller's session cannot enter the lobby that it creates or joins
+	Founder     bool // the command is a quick-join that has created the lobby
 }
 
 // Effects is a Room's Output.Effects.
@@ -67,9 +70,10 @@ func (r *Room) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Outp
 		}
 	case m != nil:
 		s.chat.Out.Reply = s.handleMessage(m)
-	case in.Command == nil || s.authorizeServer() && !s.awaitsGroup():
+	case in.Command == nil || s.authorizeServer() && !s.awaitsProbe() && !s.awaitsGroup():
 		s.chat.Run()
 	}
+	s.discardUnusedLobby()
 	s.storeAttributes()
 	s.advanceFills()
 	s.advanceMatch()
@@ -155,6 +159,8 @@ func (s *step) handleMessage(m *seating.Message) kernel.Reply {
 		s.applyCodeGrant(from, m.GetGranted())
 	case m.GetWent():
 		seats.SetDestination(from)
+	case m.GetVerdict().AnswersProbe():
+		s.room.probes.Apply(from, m.GetVerdict(), &s.chat.Out)
 	case m.GetVerdict() != nil:
 		s.applyVerdict(from, m.GetVerdict())
 	default:

@@ -4,8 +4,25 @@ import (
 	"cmp"
 
 	"muster/actors/kernel"
+	"muster/actors/lobby/seating"
 	"muster/clients/wire"
 )
+
+// awaitsProbe reports whether the command must not run yet, because it would return a ticket that a switch to another
+// pool may be about to replace. It then sets the output. See seating.Probes.
+func (s *step) awaitsProbe() bool {
+	joins := s.in.Command.GetQueueJoin() != nil
+	if s.pool == nil || !joins && s.in.Command.GetQueueLeave() == nil {
+		return false
+	}
+	var holders []string
+	if t := s.byUser[s.in.User]; joins && t != nil && t.Ticket.State != "" {
+		holders = t.Ticket.Users
+	}
+	next := s.probes.Admit(s.now, s.in, holders, &seating.Holding{Group: s.pool.Group, Ticket: &wire.Ticket{}}, s.out)
+	s.in = cmp.Or(next, s.in)
+	return next == nil
+}
 
 // applyCommand handles a command, and notes in its dedupe record the ticket or lease that it returned.
 func (s *step) applyCommand(record *kernel.DedupeRecord) kernel.Reply {

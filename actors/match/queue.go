@@ -30,6 +30,7 @@ type queue struct {
 	pending    int // tickets without a state
 	rejections seating.Rejections
 	started    bool // it has had a step since it was restored
+	probes     seating.Probes
 
 	scan                scan
 	scannedAt, nextScan int64 // the last and the next scan of all tickets, in Unix ms
@@ -128,7 +129,7 @@ func (q *queue) Idle(now time.Time) bool { return q.tickets.len() == 0 && q.Idle
 // StillWaits implements kernel.Waiter.
 func (q *queue) StillWaits(in *kernel.Input) bool {
 	t := q.byUser[in.User]
-	return t != nil && t.Ticket.State == ""
+	return t != nil && t.Ticket.State == "" || q.probes.Unanswered(in.User)
 }
 
 // step is a queue while it handles one input.
@@ -155,7 +156,11 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 	numbers := q.head.Numbers
 	switch m, _ := in.Message.(*seating.Message); {
 	case in.Command != nil:
-		out.Reply = kernel.Deduplicate(s.now, in, rows, &out, s.applyCommand, s.answerRetry)
+		if !s.awaitsProbe() {
+			out.Reply = kernel.Deduplicate(s.now, s.in, rows, &out, s.applyCommand, s.answerRetry)
+		}
+	case m.GetVerdict().AnswersProbe():
+		q.probes.Apply(in.From, m.GetVerdict(), &out)
 	case m.GetVerdict() != nil:
 		s.applyVerdict(m.GetVerdict())
 	case m.GetPause() != nil:

@@ -82,6 +82,8 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 	case m.GetErased():
 		s.eraseUser()
 	case update.Holding == nil:
+	case update.IsProbe():
+		s.sendVerdict(update, seating.ProbeAnswer(slices.ContainsFunc(s.competitors(update), hold.switching)))
 	case update.Stage == seating.Holding_REQUESTED:
 		s.handleRequested(update)
 	case update.Stage == seating.Holding_TAKEN:

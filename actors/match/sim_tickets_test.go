@@ -15,10 +15,11 @@ import (
 type ticketModel struct {
 	party   string
 	parties int
-	owners  map[string]string // by room
-	running map[string]bool   // by room
-	modes   map[string]string // the mode in the latest accepted request, by ticket
-	backend map[string]bool   // by ticket
+	owners  map[string]string      // by room
+	running map[string]bool        // by room
+	modes   map[string]string      // the mode in the latest accepted request, by ticket
+	applied map[*kernel.Input]bool // the queue.join commands that the model has seen
+	backend map[string]bool        // by ticket
 	// Messages take any time, so a queue must know only what has been true since a moment when none was in flight.
 	knownAway, knownPlaying map[string]bool
 }
@@ -26,6 +27,7 @@ type ticketModel struct {
 func newTicketModel() ticketModel {
 	return ticketModel{
 		party: "party:p", owners: map[string]string{}, running: map[string]bool{}, modes: map[string]string{},
+		applied: map[*kernel.Input]bool{},
 		backend: map[string]bool{}, knownAway: map[string]bool{}, knownPlaying: map[string]bool{},
 	}
 }
@@ -108,7 +110,8 @@ func (s *sim) followEntry(room string, e *wire.RoomMessage) {
 
 // followQueue records an accepted request, and checks the matches that a queue's step has decided.
 func (s *sim) followQueue(a *actor, in *kernel.Input, out *kernel.Output) {
-	if t := out.Reply.Body.GetQueueJoin(); t != nil && !in.Resumed {
+	if t := out.Reply.Body.GetQueueJoin(); t != nil && !s.applied[in] {
+		s.applied[in] = true // a command may wait both before and after the step that applies it
 		if key := ticketKey(a.id, t.Id); in.Backend || !s.backend[key] {
 			s.modes[key], s.backend[key] = in.Command.GetQueueJoin().Attributes, in.Backend
 		}

@@ -87,7 +87,7 @@ func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
 	for _, old := range u.claims() { // what is stored is ordered by it
 		h.at = max(h.at, old.at+1)
 	}
-	if others := without(u.claims(), c.ID); len(others)-len(u.lobbies()) >= u.cfg.Claims {
+	if !u.hasRoomFor(c.ID) {
 		return Reply{Code: Limit, Message: fmt.Sprintf("a user can have at most %d claims", u.cfg.Claims)}
 	}
 	u.putClaim(h, out)
@@ -98,6 +98,13 @@ func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
 	}
 	u.note(now, didClaim, NoCause)
 	return Reply{}
+}
+
+// hasRoomFor reports whether the user can have a claim with an ID. The manual status always fits, because the command
+// status also changes whether the user is invisible, and must not fail halfway.
+func (u *User) hasRoomFor(id string) bool {
+	replaces := slices.ContainsFunc(u.claims(), func(c claim) bool { return c.ID == id })
+	return id == Manual || replaces || len(u.claims())-len(u.lobbies()) < u.cfg.Claims
 }
 
 // putClaim adds or replaces a claim.
@@ -118,7 +125,7 @@ func (u *User) putClaim(h claim, out *Output) {
 // adoptClaims takes over the claims of an announced session that was not known.
 func (u *User) adoptClaims(now int64, a *Attach) {
 	for _, c := range a.Claims {
-		if u.checkClaim(&c) != "" || len(u.claims())-len(u.lobbies()) >= u.cfg.Claims ||
+		if u.checkClaim(&c) != "" || !u.hasRoomFor(c.ID) ||
 			slices.ContainsFunc(u.claims(), func(h claim) bool { return h.ID == c.ID }) {
 			continue
 		}

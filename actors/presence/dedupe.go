@@ -85,15 +85,19 @@ func (id ID) hour() uint32 { return uint32(id.Time().Unix() / 3600) }
 
 func hourOf(now int64) uint32 { return uint32(now / 3_600_000) }
 
-// dedupe answers a publish whose id is known, or cannot be.
-func (u *User) dedupe(now int64, in *Publish) (Reply, bool) {
-	k := in.Known
-	if m := u.optional; k == nil && m != nil {
-		if v, ok := m.ids.get(sentID{in.Sender, in.ID}); ok {
-			k = &v
+// known returns what a sender's ID was used for, or nil. stored is its dedupe row, if it has one.
+func (u *User) known(sender string, id ID, stored *Known) *Known {
+	if m := u.optional; stored == nil && m != nil {
+		if v, ok := m.ids.get(sentID{sender, id}); ok {
+			return new(v)
 		}
 	}
-	if k != nil {
+	return stored
+}
+
+// dedupe answers a publish whose id is known, or cannot be.
+func (u *User) dedupe(now int64, in *Publish) (Reply, bool) {
+	if k := u.known(in.Sender, in.ID, in.Known); k != nil {
 		if k.Digest != in.Digest {
 			return Reply{Code: IDReused, Message: "client_id was already used with a different body"}, true
 		}
@@ -205,6 +209,7 @@ func (o *outbox) ageSenders(now int64, out *Output) {
 }
 
 // OwnCommands is the sender under which the dedupe rows of a user's own commands are stored. No user has this ID.
+// The offset in such a row is the number of users for whom the command failed.
 const OwnCommands = "\x00"
 
 // Attempt identifies one of the user's own commands that has a client ID.
@@ -214,16 +219,15 @@ type Attempt struct {
 	Known  *Known // the ID's committed dedupe row; nil if there is none
 }
 
-// StepOnce is Step for a command with a client ID. A retry changes nothing. A command that was rejected, even in part,
-// is not recorded.
+// StepOnce is Step for a command with a client ID. A retry changes nothing. The shard records rejections.
 func (u *User) StepOnce(now time.Time, in Input, a *Attempt) Output {
 	t := now.UnixMilli()
 	reply, answered := u.dedupe(t, &Publish{Sender: OwnCommands, ID: a.ID, Digest: a.Digest, Known: a.Known})
 	if !answered {
 		out := u.Step(now, in)
-		if out.Reply.Code == OK && len(out.Reply.Refused) == 0 {
-			u.needOptional().ids.put(sentID{OwnCommands, a.ID}, Known{Digest: a.Digest}, t)
-			out.Records = append(out.Records, DedupeSet{OwnCommands, a.ID, 0, 0, instant(t), a.Digest})
+		if refused := uint64(len(out.Reply.Refused)); out.Reply.Code == OK {
+			u.needOptional().ids.put(sentID{OwnCommands, a.ID}, Known{Offset: refused, Digest: a.Digest}, t)
+			out.Records = append(out.Records, DedupeSet{OwnCommands, a.ID, 0, refused, instant(t), a.Digest})
 		}
 		return out
 	}
@@ -231,6 +235,9 @@ func (u *User) StepOnce(now time.Time, in Input, a *Attempt) Output {
 	out.Reply = Reply{Code: reply.Code, Message: reply.Message}
 	if c, ok := in.(Contact); ok && reply.Code == OK {
 		out.Reply.Relation = &RelationRow{c.User, u.relations().of(c.User).bits.Shown()}
+	}
+	if block, ok := in.(SetRelations); ok && reply.Code == OK && u.known(OwnCommands, a.ID, a.Known).Offset > 0 {
+		out.Reply.Refused, out.Reply.Message = slices.DeleteFunc(slices.Clone(block.Block), u.Blocks), "blocks"
 	}
 	return out
 }

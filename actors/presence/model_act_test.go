@@ -75,7 +75,7 @@ func (m *model) claim(now time.Time, in SetClaim) (r result) {
 		c.State = Offline
 	}
 	c = complete(c)
-	if _, have := m.claims[c.ID]; !have && len(m.claims) >= m.cfg.Claims {
+	if _, have := m.claims[c.ID]; !have && c.ID != Manual && len(m.claims) >= m.cfg.Claims {
 		return result{code: Limit}
 	}
 	m.serial++

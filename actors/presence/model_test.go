@@ -383,7 +383,7 @@ func (m *model) announced(now time.Time, in EdgeSessions) (r result) {
 			continue
 		}
 		for _, c := range a.Claims {
-			if _, have := m.claims[c.ID]; !have && len(m.claims) < m.cfg.Claims {
+			if _, have := m.claims[c.ID]; !have && (c.ID == Manual || len(m.claims) < m.cfg.Claims) {
 				m.serial++
 				h := modelClaim{Claim: complete(c), session: a.Session, serial: m.serial}
 				if c.TTL > 0 {

@@ -145,7 +145,7 @@ func (u *User) publishEntry(now int64, in *Publish, out *Output) Reply {
 		return r
 	}
 	rel := u.relations().of(in.Sender).bits
-	if in.Sender != "" && rel&RelationBlockedBy != 0 {
+	if in.Sender != "" && rel&RelationBlockedBy != 0 && u.known(in.Sender, in.ID, in.Known) == nil {
 		return Reply{Code: Blocked, Message: "you have blocked the user"}
 	}
 	if r, done := u.dedupe(now, in); done {

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/link"
+	"muster/actors/row"
 	"muster/clients/wire"
 )
 
@@ -64,7 +66,10 @@ func (k *DurableKind) admit(key core.Key, in *kernel.Input) (link.Code, string) 
 
 // decodeCommand fills in the input for a command. It returns false if the command lacks a valid client ID.
 func decodeCommand(act *link.Act, in *kernel.Input) bool {
-	in.User, in.Backend, in.Command = act.User, act.Session == "", act.GetCommand()
+	in.User, in.Backend, in.Command = act.User, act.Session == "", act.Request()
+	if veto := act.GetVeto(); veto != nil {
+		in.Veto = kernel.Reply{Code: core.Code(cmp.Or(veto.Code, link.Code_DENIED)), Message: veto.Message}
+	}
 	if in.Command == nil {
 		in.Command = &wire.Command{} // which every actor rejects as unknown
 	}
@@ -87,6 +92,30 @@ func decodeCommand(act *link.Act, in *kernel.Input) bool {
 		*w.Body, *w.Preview = act.Body, act.Preview
 	}
 	return !idempotent || len(act.Id) == len(in.ClientID)
+}
+
+// execute steps the actor, unless the input is a copy of a command that was rejected. If it rejects a command, it
+// returns the writes that record that.
+func (d *durable) execute(step *DurableStep, now time.Time) (rejection []row.Write) {
+	k, act, outcomes := d.of, step.Cause.GetAct(), &d.shard.Storage.Outcomes
+	request := Request{
+		To: d.Name(), Caller: act.GetUser(), ID: RequestID(act), Content: act.Request(),
+		Backend: act.GetSession() == "", Resender: act.GetResender(),
+	}
+	switch earlier, stale := outcomes.Recall(&request, now); {
+	case earlier != nil:
+		step.Out = kernel.Output{Reply: outcomes.Replay(earlier)}
+		return nil
+	case stale && !step.In.Resumed:
+		step.In.Veto = StaleID()
+	}
+	if k.spec.Prepare != nil {
+		k.spec.Prepare(step, now)
+	}
+	if step.Out = d.state.Step(now, &step.In, k.Rows(d.Key)); step.Out.Wait {
+		return nil
+	}
+	return outcomes.RecordRejection(&request, &step.Out.Reply, now)
 }
 
 // commandReply returns nil if the command expects no reply.

@@ -26,6 +26,7 @@
 //	term.go, handover.go                opening, closing and moving a shard
 //	supervisor.go                       panics and parking
 //	timers.go, sweep.go, clock.go       deadlines, expiry and time
+//	outcomes.go                         recorded rejections, which delayed copies of a request get too
 //	events.go                           the event log
 //	node.go, links.go, edges.go         the node, its links and leases, and announcements
 //	mailbox.go, outlet.go               the way in and the way out

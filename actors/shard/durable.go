@@ -240,13 +240,11 @@ func (step *DurableStep) Pushes() []*link.RoomSaid {
 // run steps the actor, proposes its writes and emits its output.
 func (d *durable) run(step *DurableStep, now time.Time) {
 	k, s, out := d.of, d.shard, &step.Out
-	if step.Key, step.Actor, step.owner = d.Key, d.state, d; k.spec.Prepare != nil {
-		k.spec.Prepare(step, now)
-	}
+	step.Key, step.Actor, step.owner = d.Key, d.state, d
 	workBefore := s.Storage.work
-	*out = d.state.Step(now, &step.In, k.Rows(d.Key))
+	rejection := d.execute(step, now)
 	r := &durableResult{Result: Result{To: Sender(step.Cause)}, shard: s}
-	p := d.buildProposal(step, now)
+	p := d.buildProposal(step, rejection, now)
 	if p != nil {
 		var err error
 		if r.Seq, err = p.Propose(now); err != nil {
@@ -279,9 +277,9 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 }
 
 // buildProposal returns nil if a step has nothing to store.
-func (d *durable) buildProposal(step *DurableStep, now time.Time) *Proposal {
+func (d *durable) buildProposal(step *DurableStep, rejection []row.Write, now time.Time) *Proposal {
 	s, spec, out, name := d.shard, &d.of.spec, &step.Out, d.Name()
-	writes, force := row.Puts(nil, name, out.Writes), false
+	writes, force := row.Puts(rejection, name, out.Writes), false
 	if spec.Index != nil {
 		writes, force = spec.Index(step, writes)
 	}

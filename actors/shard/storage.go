@@ -45,6 +45,8 @@ var (
 // does. A proposal that the store rejects for lack of space is withdrawn before Propose returns, and leaves no trace.
 // This state lasts for the term, and so survives a restart after a panic.
 type Storage struct {
+	Outcomes Outcomes
+
 	shard       *Shard
 	counters    row.Counters // including what is not committed
 	seq         uint64       // of the last proposal
@@ -83,6 +85,7 @@ func (st *Storage) Status() Status {
 
 func (st *Storage) reset(s *Shard) {
 	*st = Storage{shard: s, uncommitted: map[string]uncommittedRow{}, queues: map[core.Actor]Queue{}}
+	st.Outcomes.shard = s
 	st.addBytes(0)
 }
 

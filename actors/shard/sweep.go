@@ -21,6 +21,7 @@ func (s *Shard) sweep(now time.Time) {
 	}
 	s.tidied = now
 	s.transfers.raiseFloors()
+	s.Storage.Outcomes.dropCaches()
 	runAll(s.On.Minute, now)
 	s.events.deleteBefore(row.EventsFrom(0), s.Config.EventsKept, now)
 	s.events.deleteBefore(row.DeadLettersFrom(0), deadLettersKept, now)

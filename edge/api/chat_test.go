@@ -50,6 +50,7 @@ func TestNamesInAnyCase(t *testing.T) {
 	call("POST", "", `{"Settings":{"JOIN":"everyone"}}`, `"join":"everyone"`)
 	call("POST", "", `{"Document":{"Public":{"Name":"<A>"}}}`, `"public":{"Name":"`)
 	call("POST", "/messages", `{"body":1,"Body":2}`, "given twice")
+	call("POST", "", `{"settings":{"lobby":{"types":[{"type":"red","capacity":1,"Min":2}]}}}`, "must not exceed")
 }
 
 // HTTP takes the words that a socket takes, and schemas and types list them all.

@@ -16,12 +16,18 @@ func (f *fakeCore) queue(now time.Time, in *kernel.Input) kernel.Output {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	out := f.step(match.Queues(pools), "duel", now, in)
-	if !out.Wait {
-		return kernel.Output{Reply: out.Reply}
+	queue, rows := match.Queues(pools).Restore("duel", f.rows("duel"), 1), f.rows("duel")
+	for ; ; in.Resumed = true {
+		out := queue.Step(now, in, rows)
+		if rows.Put(out.Writes); !out.Wait {
+			return kernel.Output{Reply: out.Reply}
+		}
+		hold, verdict := out.Messages[0].Body.(*seating.Message).GetHold(), &seating.Verdict{}
+		if hold.IsProbe() {
+			verdict = seating.ProbeAnswer(false)
+		}
+		verdict.Number = hold.Number
+		answer := &seating.Message{What: &seating.Message_Verdict{Verdict: verdict}}
+		rows.Put(queue.Step(now, &kernel.Input{From: in.User, Message: answer}, rows).Writes)
 	}
-	granted := &seating.Verdict{Number: out.Messages[0].Body.(*seating.Message).GetHold().Number}
-	told := &seating.Message{What: &seating.Message_Verdict{Verdict: granted}}
-	f.step(match.Queues(pools), "duel", now, &kernel.Input{From: in.User, Message: told})
-	return f.queue(now, in)
 }

@@ -58,6 +58,11 @@ func (m *messageSchema) lowerNames(to *jx.Encoder, from *jx.Decoder) error {
 	if m != nil && m.Message != "" {
 		m = messageSchemas()[m.Message]
 	}
+	if m != nil && m.Items != nil && from.Next() == jx.Array {
+		to.ArrStart()
+		defer to.ArrEnd()
+		return from.Arr(func(from *jx.Decoder) error { return m.Items.lowerNames(to, from) })
+	}
 	if m == nil || m.Properties == nil || from.Next() != jx.Object {
 		value, err := from.Raw()
 		to.Raw(value)

@@ -1,6 +1,7 @@
 package lobby
 
 import (
+	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -46,14 +47,14 @@ func Page(d *link.Down, watch string) *wire.LobbyPage {
 // locate finds the room for a join by code, by friend or by quick join. If a quick join already names a room, that
 // lobby has refused it, and the directory picks another.
 func (call Directory) locate(from request.Caller, m *wire.RoomJoin) *link.Down {
+	id, _ := request.ClientID(m.ClientId)
 	switch {
 	case m.Code != "":
-		return call.lookUpCode(from, m.Code)
+		return call.lookUpCode(from, m.Code, id[:])
 	case m.Friend != "":
-		friend := &link.Find{What: &link.Find_Friend{Friend: m.Friend}}
+		friend := &link.Find{Id: id[:], What: &link.Find_Friend{Friend: m.Friend}}
 		return call.find(from, link.ShardOf(from.App, link.KindUser, m.Friend), friend)
 	}
-	id, _ := request.ClientID(m.ClientId)
 	quick := &link.Quick{Id: id[:], Refused: m.Room, Backend: from.Backend, Join: proto.CloneOf(m)}
 	quick.Join.Room = ""
 	return call.find(from, link.ListShard(from.App, m.Quick.Kind), &link.Find{What: &link.Find_Quick{Quick: quick}})
@@ -61,7 +62,7 @@ func (call Directory) locate(from request.Caller, m *wire.RoomJoin) *link.Down {
 
 // lookUpCode counts the attempt as a wrong guess before the lookup, so that parallel guesses cannot exceed the user's
 // limit. It takes that back unless the code turns out to be unknown.
-func (call Directory) lookUpCode(from request.Caller, typed string) *link.Down {
+func (call Directory) lookUpCode(from request.Caller, typed string, id []byte) *link.Down {
 	countGuess := func(wrong bool) *link.Down {
 		count := &link.Find{What: &link.Find_Try{Try: wrong}}
 		return call.find(from, link.ShardOf(from.App, link.KindUser, from.User), count)
@@ -70,7 +71,8 @@ func (call Directory) lookUpCode(from request.Caller, typed string) *link.Down {
 		return d
 	}
 	code, _ := wire.LobbyCode(typed)
-	d := call.find(from, link.ShardOf(from.App, link.KindRoom, code), &link.Find{What: &link.Find_Code{Code: code}})
+	lookup := &link.Find{Id: id, What: &link.Find_Code{Code: code}}
+	d := call.find(from, link.ShardOf(from.App, link.KindRoom, code), lookup)
 	if d.GetAnswer().Code != link.Code_NOT_FOUND {
 		countGuess(false)
 	}
@@ -85,5 +87,5 @@ func (call Directory) others(app string, m *wire.RoomJoin) []*wire.ListedLobby {
 	list.Limit = maxOthers + 1
 	all := slices.Clone(Page(call.List(app, list), "").Lobbies)
 	all = slices.DeleteFunc(all, func(l *wire.ListedLobby) bool { return l.Room == m.Room })
-	return all[:min(len(all), maxOthers)]
+	return all[:min(len(all), maxOthers, int(cmp.Or(m.Others.Limit, maxOthers)))]
 }

@@ -14,6 +14,8 @@ const (
 	// joinsAtOnce is how many joins of one room an edge node has in flight. Each costs the room a snapshot, so in a
 	// storm the members' commands wait behind only these few, and the edge node rejects most joins of a full lobby.
 	joinsAtOnce = 2
+	// vetoesAtOnce is the same for joins that the edge node has rejected, which the room only has to record.
+	vetoesAtOnce = 64
 	// fullFor is how long a lobby's FULL is reused for equal joins, in ms.
 	fullFor = 250
 )
@@ -33,11 +35,15 @@ type Gate struct {
 	swept  int64 // when expired entries were last removed from full
 }
 
-type roomKey struct{ app, room string }
+type roomKey struct {
+	app, room string
+	vetoes    bool // they have a queue of their own
+}
 
-func keyOf(act *link.Act) roomKey { return roomKey{act.GetApp(), act.GetRoom()} }
+func keyOf(act *link.Act) roomKey { return roomKey{app: act.GetApp(), room: act.GetRoom()} }
 
 type joinQueue struct {
+	limit    int
 	inFlight int
 	waiting  []queuedJoin
 }
@@ -49,12 +55,15 @@ type queuedJoin struct {
 
 // Queue calls send when it is a join's turn. send must call answered once, when the join gets a response or times out.
 func (g *Gate) Queue(join *link.Act, send func(answered func())) {
-	key := keyOf(join)
+	key, limit := keyOf(join), joinsAtOnce
+	if key.vetoes = join.GetVeto() != nil; key.vetoes {
+		limit = vetoesAtOnce
+	}
 	if g.queues == nil {
 		g.queues = map[roomKey]*joinQueue{}
 	}
 	if g.queues[key] == nil {
-		g.queues[key] = &joinQueue{}
+		g.queues[key] = &joinQueue{limit: limit}
 	}
 	q := g.queues[key]
 	q.waiting = append(q.waiting, queuedJoin{send, g.Clock()})
@@ -69,7 +78,7 @@ func (g *Gate) sendDue(key roomKey, q *joinQueue) {
 			delete(g.queues, key)
 		}
 	}
-	for len(q.waiting) > 0 && (q.inFlight < joinsAtOnce || g.Clock()-q.waiting[0].since >= g.MaxWait) {
+	for len(q.waiting) > 0 && (q.inFlight < q.limit || g.Clock()-q.waiting[0].since >= g.MaxWait) {
 		next := q.waiting[0]
 		q.waiting[0], q.waiting = queuedJoin{}, q.waiting[1:]
 		q.inFlight++
@@ -111,7 +120,8 @@ func (g *Gate) Observe(act *link.Act, response *link.Down) {
 }
 
 // Cached returns the FULL that a lobby has just given to an equal join, or nil if the command must be sent. A quick
-// join is always sent, because the lobby has to record that it turned the join away.
+// join is always sent, because the lobby has to record that it turned the join away. For any other join with a client
+// ID, send a veto before using the result.
 func (g *Gate) Cached(act *link.Act) *link.Down {
 	join := act.GetCommand().GetRoomJoin()
 	if join == nil || join.Quick != nil {

@@ -2,7 +2,6 @@ package lobby
 
 import (
 	"cmp"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -16,6 +15,9 @@ import (
 type Session interface {
 	// Ended reports whether the session has ended.
 	Ended() bool
+	// Reserve keeps one of the session's places for a room until the command finishes, and reports whether it has one.
+	// It replaces the command's earlier reservation.
+	Reserve(room string) bool
 	// Enter makes the session an occupant of a room, unless it is one, and passes the outcome to then. It does not
 	// call then if the session has ended.
 	Enter(room string, then func(*wire.Error))
@@ -41,7 +43,7 @@ type Join struct {
 	err      *wire.Error
 	moves    int  // how often enter found the lobby's shard moving
 	entered  bool // the session is an occupant
-	expelled bool // the user has already lost the seat again
+	expelled bool // the session could not enter or stay in the lobby
 }
 
 // Handles reports whether a command must be run as a Join.
@@ -83,6 +85,8 @@ func (j *Join) advance(next stage) {
 		})
 	case consent:
 		run.Route(j.From, j.command)
+		act := run.Messages[0].GetAct()
+		act.SessionFull = j.Session != nil && !j.Session.Reserve(act.Room)
 		run.Consult(request.Prerequisites(j.From, j.command), func() { j.advance(seat) })
 	case seat:
 		run.Submit(func(reply *wire.Reply, err *wire.Error) { j.advance(j.afterSeat(reply, err)) })
@@ -103,7 +107,10 @@ func (j *Join) advance(next stage) {
 
 func (j *Join) afterFind(found *link.Down) stage {
 	room := found.GetAnswer().GetFound().GetRoom()
-	if j.err = j.Run.Transport.Refusal(found); j.err != nil {
+	switch j.err = j.Run.Transport.Refusal(found); {
+	case j.turnedAway() && j.command.GetRoomJoin().Others != nil:
+		return suggest
+	case j.err != nil:
 		return finish
 	}
 	if !j.Only.Has(room) {
@@ -115,15 +122,19 @@ func (j *Join) afterFind(found *link.Down) stage {
 	return consent
 }
 
-// turnedAway has the refusals after which another lobby may still accept the user.
-var turnedAway = []wire.Code{
-	wire.CodeFull, wire.CodeLocked, wire.CodeBanned, wire.CodeWrongBuild, wire.CodeUnknownTarget, wire.CodeExpired,
+// turnedAway reports whether the join has failed in a way that another lobby may still accept the user.
+func (j *Join) turnedAway() bool {
+	switch wire.Code(j.err.GetCode()) {
+	case wire.CodeFull, wire.CodeLocked, wire.CodeBanned, wire.CodeWrongBuild, wire.CodeUnknownTarget, wire.CodeExpired:
+		return !j.Run.Vetoed() // or else it was the party that failed
+	}
+	return false
 }
 
 func (j *Join) afterSeat(reply *wire.Reply, err *wire.Error) stage {
 	j.reply, j.err = reply, err
 	join, state := j.command.GetRoomJoin(), cmp.Or(reply.GetRoomJoin(), reply.GetRoomCreate())
-	switch elsewhere := slices.Contains(turnedAway, wire.Code(err.GetCode())); {
+	switch elsewhere := j.turnedAway(); {
 	case elsewhere && join.GetQuick() != nil:
 		return find // the directory bounds the number of tries
 	case elsewhere && join.GetOthers() != nil:
@@ -161,12 +172,10 @@ func (j *Join) afterGet(snapshot *wire.Reply, err *wire.Error) stage {
 	return finish
 }
 
-// failSeated handles an error after the user got a seat. If they have lost it since, the join itself still succeeded.
+// failSeated handles an error after the user got a seat. A retry completes the join after a temporary error. Any other
+// error, such as the loss of the seat, does not change that the join has succeeded.
 func (j *Join) failSeated(err *wire.Error) stage {
-	switch wire.Code(err.Code) {
-	case wire.CodeUnknownTarget, wire.CodeExpired, wire.CodeNotMember:
-		j.expelled = true
-	default:
+	if j.expelled = !err.Retryable; err.Retryable {
 		j.err = err
 	}
 	return finish

@@ -21,6 +21,8 @@ type Caller struct {
 	// belongs to the user.
 	Sessionless bool
 
+	Resender *link.Resender // set if the client may send a rejected message again with the same client_id
+
 	Attributes   string // JSON, from the token
 	Linearizable bool   // a read must see every acknowledged write; it fails if the core node cannot confirm that
 
@@ -105,6 +107,9 @@ func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 		if act := up.GetAct(); act != nil && l.Spec.Owner == wire.CommandSpec_USER { // translations don't set it
 			_, clientID := l.address(from, c)
 			act.Id = encodeID(clientID)
+		}
+		if act := up.GetAct(); act != nil {
+			act.IdempotentId = encodeID(l.idempotentID(c))
 		}
 		list = append(list, up)
 	}

@@ -30,6 +30,8 @@ func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
 		return Bad("scheduled: use client_id together with cancel, due or body; preview requires body")
 	case m.Limit > wire.MaxScheduled:
 		return Bad("scheduled.limit: must be at most %d", wire.MaxScheduled)
+	case m.Cancel && (m.Due != 0 || m.Body != ""):
+		return Bad("scheduled: cancel cannot be used with due or body")
 	case !changes && m.Room == "":
 		return nil
 	case m.Body == "":

@@ -62,7 +62,7 @@ func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
 		What: &link.Act_Command{Command: c}, Attributes: from.attributesFor(c), Sessionless: from.Sessionless,
 	}
 	room, clientID := l.address(from, c)
-	a.Id = encodeID(clientID)
+	a.Id, a.Resender = encodeID(clientID), from.Resender
 	scheduled := c.GetSend().GetDue() != 0 // it waits in the sender's conversation list
 	if owner := l.Spec.Owner; scheduled || owner == wire.CommandSpec_CONVERSATIONS || owner == wire.CommandSpec_SEATS {
 		a.List = true
@@ -79,6 +79,20 @@ func encodeID(clientID string) []byte {
 	}
 	id, _ := ClientID(clientID)
 	return id[:]
+}
+
+// idempotentID returns the client_id of a command that is not deduplicated, so that a rejection can be recorded. That
+// of scheduled names a message instead.
+func (l *Command) idempotentID(c *wire.Command) string {
+	if m := c.GetRoomCreate(); m.GetRoom() != "" { // released backends may send any text with a room ID
+		if _, valid := ClientID(m.ClientId); valid {
+			return m.ClientId
+		}
+	}
+	if !l.Spec.GetIgnoresClientId() || c.GetScheduled() != nil {
+		return ""
+	}
+	return l.message(c).(interface{ GetClientId() string }).GetClientId()
 }
 
 // forwardedReply unwraps the owner's reply. The caller may set the result's fields, but its body is shared.
@@ -148,7 +162,7 @@ func (l *Command) checkAddress(from Caller, c *wire.Command) *Fault {
 	if l.Spec.Owner == wire.CommandSpec_QUEUE && !wire.ValidPool(room) {
 		return Bad("%s.pool: %s", l.Name, wantPool)
 	}
-	if clientID != "" {
+	if clientID = cmp.Or(clientID, l.idempotentID(c)); clientID != "" {
 		if _, good := ClientID(clientID); !good {
 			return Bad("client_id: must be a UUIDv7 or a ULID").In(l.Name)
 		}

@@ -35,11 +35,11 @@ func (sv *Service) EnterCommand(s *conn.Socket, c *wire.Command) *request.Fault 
 // EnsureEntered enters a room unless the session is already in it, and calls then in the socket's home hub.
 func (sv *Service) EnsureEntered(s *conn.Socket, room string, then func(*wire.Error)) {
 	switch v := visitsOf(s); {
-	case v.find(room) != nil:
+	case !Reserve(s, room):
+		then(wire.CodeLimitExceeded.Error("a session can be in at most 100 rooms", 0))
+	case v.find(room).enterID != 0:
 		v.find(room).joined = true
 		then(nil)
-	case len(v.list) >= wire.MaxRooms:
-		then(wire.CodeLimitExceeded.Error("a session can be in at most 100 rooms", 0))
 	default:
 		sv.Enter(s, &wire.RoomEnter{Room: room}, func(h *hub.Hub, r *wire.RoomEnterReply) {
 			h.Pass(s.User.Shard, func() { then(r.Error) })
@@ -52,6 +52,11 @@ func (sv *Service) EnsureEntered(s *conn.Socket, room string, then func(*wire.Er
 
 // Enter subscribes a session to a room, replacing any subscription that it has there. The caller checks the limit.
 func (sv *Service) Enter(s *conn.Socket, m *wire.RoomEnter, then Entered) {
+	if m.SubscribeOnly && m.EnterOnly { // in a connect, which the other rooms must survive
+		err := wire.CodeBadRequest.Error("subscribe_only cannot be used with enter_only", 0)
+		then(sv.hub, &wire.RoomEnterReply{Room: m.Room, Error: err})
+		return
+	}
 	all := visitsOf(s)
 	v := all.find(m.Room)
 	if v == nil {
@@ -228,7 +233,7 @@ func (sv *Service) LeaveCommand(s *conn.Socket, c *wire.Command) {
 func (sv *Service) Expel(g *hub.Gather, keepJoined bool) {
 	s, all := g.Socket, visitsOf(g.Socket)
 	for _, v := range slices.Clone(all.list) {
-		if v.joined && keepJoined {
+		if v.joined && keepJoined || v.enterID == 0 {
 			continue
 		}
 		all.list = slices.DeleteFunc(all.list, func(other visit) bool { return other.room == v.room })

@@ -5,6 +5,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/conn"
 	"muster/edge/hub"
+	"slices"
 )
 
 // Service holds the rooms of one hub's shards that sessions on this edge node are in. Its methods run in the turns of
@@ -171,7 +172,7 @@ type visit struct {
 	room    string
 	occupy  bool   // stays true after an enter that only listens, because that enter may fail
 	joined  bool   // a join or create has entered the room, which is a lobby
-	enterID uint64 // of the latest enter
+	enterID uint64 // of the latest enter; 0 while the place is only reserved
 }
 
 func (v *Visits) visits() *Visits { return v }
@@ -186,6 +187,22 @@ func (v *Visits) find(room string) *visit {
 		}
 	}
 	return nil
+}
+
+// Reserve keeps one of a session's places for a room that it may have to enter, and reports whether there is one. Call
+// it and Unreserve in the socket's home hub.
+func Reserve(s *conn.Socket, room string) bool {
+	v := visitsOf(s)
+	if v.find(room) == nil && len(v.list) < wire.MaxRooms {
+		v.list = append(v.list, visit{room: room})
+	}
+	return v.find(room) != nil
+}
+
+// Unreserve frees a reserved place, unless the session has entered the room.
+func Unreserve(s *conn.Socket, room string) {
+	all := visitsOf(s)
+	all.list = slices.DeleteFunc(all.list, func(v visit) bool { return v.room == room && v.enterID == 0 })
 }
 
 // Occupies reports whether a session has entered a room as an occupant. Call it in the socket's home hub.

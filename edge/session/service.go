@@ -174,6 +174,18 @@ func (sv *Service) caller(s *conn.Socket) request.Caller {
 	return from
 }
 
+// resenderOf returns nil unless a command is a message from the JavaScript SDK, which resends a rejected message with
+// the same client_id when the user asks it to. An application can replace either the SDK's name or its device class.
+func resenderOf(s *conn.Socket, c *wire.Command) *link.Resender {
+	const year2001 = 1e12 // the SDK's attempts are Unix ms
+	name, class := s.Session.Client, wire.DeviceClass(s.Session.Class)
+	isSDK := name == "muster.js" || name != "" && class == wire.DeviceClass_DEVICE_CLASS_WEB
+	if c.GetSend() == nil || !isSDK || s.Session.Attempt < year2001 {
+		return nil
+	}
+	return &link.Resender{Device: link.Mark(s.Session.Device), Attempt: s.Session.Attempt}
+}
+
 // startSpan starts the span of a command if the user is sampled, and otherwise returns nil.
 func (d *Dispatcher) startSpan(s *conn.Socket, c *wire.Command) *tracing.Span {
 	if !d.cfg.Tracer.Samples(s.User.Key.ID) {

@@ -13,6 +13,7 @@ import (
 	"muster/edge/lobby"
 	"muster/edge/request"
 	"muster/edge/request/runner"
+	"muster/edge/rooms"
 )
 
 // socketCommand is one command of a socket while it runs. It implements runner.Transport and lobby.Session.
@@ -29,6 +30,9 @@ type socketCommand struct {
 	span    *tracing.Span
 	holding bool // later commands of the session wait for this one
 	large   bool // they wait until it is answered; see hasLargeReply
+	// switching has the same effect, or a join of the old lobby could overtake the switch.
+	switching bool
+	reserved  string // the room for which it holds one of the session's places
 }
 
 func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketCommand {
@@ -39,13 +43,18 @@ func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketComm
 
 // forward runs a command that a core node owns.
 func (x *socketCommand) forward() {
-	s, sv := x.s, x.home
-	if x.large = hasLargeReply(x.Command); x.large {
+	s, sv, c := x.s, x.home, x.Command
+	if x.large = hasLargeReply(c); x.large {
 		userOf(s.User).largeReplies++
+	}
+	x.switching = c.GetRoomJoin().GetSwitch() || c.GetRoomCreate().GetSwitch() || c.GetQueueJoin().GetSwitch()
+	if x.large || x.switching {
 		x.Hold()
 	}
 	if x.span = sv.takeSpan(s, x.Command); !lobby.Handles(x.Command) {
-		x.Start(sv.caller(s), &sv.cfg.Check)
+		from := sv.caller(s)
+		from.Resender = resenderOf(s, c)
+		x.Start(from, &sv.cfg.Check)
 		return
 	}
 	directory := chargedDirectory(s, sv.all.features.Directory)
@@ -63,8 +72,9 @@ func (x *socketCommand) Hold() {
 
 // handOver runs a step after which x may belong to another hub, and then resumes the commands that x has held back.
 func (x *socketCommand) handOver(step func()) {
-	from, holding := x.at, x.holding && !x.large
-	x.holding = x.large
+	untilAnswered := x.large || x.switching
+	from, holding := x.at, x.holding && !untilAnswered
+	x.holding = untilAnswered
 	if step(); holding {
 		from.hub.Pass(x.s.User.Shard, func() { x.home.releaseHeld(x.s, 1) })
 	}
@@ -141,6 +151,9 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 			}
 		}
 		switch cached := sv.joins.Cached(act); {
+		case cached != nil && len(act.Id) > 0:
+			answered()
+			x.sendVeto(sv, up.Vetoed(link.Code_FULL, cached.GetActed().Message), cached)
 		case cached != nil:
 			sv.hub.CallCached(up.Shard, up, span, cached, receive)
 		case act.GetCommand() != nil && act.GetCommand().GetCast() == nil: // a move ends sooner than a client's backoff
@@ -149,6 +162,19 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 			sv.hub.CallNow(up.Shard, up, span, receive)
 		}
 	}
+}
+
+// sendVeto has a lobby record that a join is rejected with a cached FULL, unless it has accepted another copy.
+func (x *socketCommand) sendVeto(sv *Service, veto *link.Up, full *link.Down) {
+	sv.joins.Queue(veto.GetAct(), func(answered func()) {
+		sv.hub.CallNow(veto.Shard, veto, x.span, func(d *link.Down) {
+			answered()
+			if err := x.Refusal(d); err != nil && !err.Retryable {
+				d = full
+			}
+			x.Receive(d)
+		})
+	})
 }
 
 // recordAct updates the session after a successful act, so that a later announcement does not undo it. The acts that it
@@ -167,6 +193,9 @@ func (sv *Service) recordAct(s *conn.Socket, a *link.Act) {
 func (*socketCommand) Refusal(d *link.Down) *wire.Error { return request.SocketRefusal(d) }
 
 func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
+	if x.switching = false; x.reserved != "" {
+		x.at.hub.Pass(x.s.User.Shard, func() { rooms.Unreserve(x.s, x.reserved) })
+	}
 	if x.span.End(err.GetName()); x.large { // its owner is in the user's shard, so this is the home hub
 		x.large = false
 		userOf(x.s.User).largeReplies--
@@ -192,6 +221,12 @@ func (d *Dispatcher) replySigned(s *conn.Socket, r *wire.Reply) {
 		return
 	}
 	s.Reply(r)
+}
+
+func (x *socketCommand) Reserve(room string) bool {
+	rooms.Unreserve(x.s, x.reserved)
+	x.reserved = room
+	return rooms.Reserve(x.s, room)
 }
 
 func (x *socketCommand) Ended() bool { return x.s.Closing() }

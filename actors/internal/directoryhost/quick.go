@@ -11,6 +11,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/directory"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/lobby"
 	"muster/actors/row"
@@ -33,30 +34,43 @@ func pinRow(id []byte, app, user string) core.Row {
 }
 
 // findQuick answers with the lobby for a quick-join. The choice is committed first, so that a retry, even to another
-// leader, goes to the lobby in which the user may already have a seat.
+// leader, goes to the lobby in which the user may already have a seat. So is a failure to find one.
 func (h *Host) findQuick(q *shard.Query, find *link.Find, now time.Time) {
 	quick, pin := find.GetQuick(), &directory.Pin{}
 	encoded, _ := proto.Marshal(quick.Join) // for the stored digest; its strings were validated as UTF-8
 	var id [16]byte
 	copy(id[:], quick.Id)
 	at, digest, refusal := pinRow(id[:], q.Ask.App, find.User), shard.Digest(string(encoded)), directory.Refusal{}
+	outcomes := &h.shard.Storage.Outcomes
+	request := shard.Request{
+		To: core.Actor{Key: q.Key("")}, Caller: find.User, ID: id, Content: quick.Join, Backend: quick.Backend,
+	}
+	earlier, stale := outcomes.Recall(&request, now)
+	var rejection []row.Write
 	switch known, age := h.shard.Storage.Rows(pins).Get(at, pin), now.Sub(row.IDTime(id)); {
 	case age > maxPinAge || age < -maxPinAhead:
 		refusal = directory.Refusal{Code: core.IDExpired,
 			Message: "the timestamp in client_id is too far from server time"}
 	case known && pin.Digest != digest:
 		refusal = directory.Refusal{Code: core.IDReused, Message: "client_id was used for another join"}
+	case earlier != nil:
+		r := outcomes.Replay(earlier)
+		refusal = directory.Refusal{Code: r.Code, Message: r.Message}
+	case stale && !known:
+		refusal = directory.Refusal{Code: core.IDExpired, Message: shard.StaleID().Message}
 	case !known || pin.Room == quick.Refused:
 		pin.Digest = digest
 		refusal = h.pickLobby(q.Ask.App, find, at, pin, now)
 		q.Answer.Work = h.directory.TakeWork()
+		rejection = outcomes.RecordRejection(&request, &kernel.Reply{Code: refusal.Code, Message: refusal.Message}, now)
 	}
-	if refusal.Code != core.OK {
+	if refusal.Code != core.OK && earlier == nil && rejection == nil {
 		answer(q, nil, refusal)
 		return
 	}
+	q.SetCode(link.Code(refusal.Code), refusal.Message)
 	q.Answer.Found = &link.Found{Room: pin.Room}
-	q.SendWhenDurable(link.Code_MOVING)
+	outcomes.Answer(q, rejection, now)
 }
 
 // pickLobby picks a lobby that has not rejected the quick-join yet, and proposes the pin.

@@ -10,6 +10,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/lobby"
 	"muster/actors/lobby/seating"
+	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
 )
@@ -61,11 +62,34 @@ func (h *host) findLobby(q *shard.Query, find *link.Find, now time.Time) {
 		h.countAttempt(q, q.Key(find.User), w.Try, now)
 	case *link.Find_Code:
 		setFound(q, lobby.CodeOwner(h.codes.Rows(q.Key(w.Code))), "no lobby has this code")
+		h.pinResult(q, find, now)
 	case *link.Find_Friend:
 		h.findFriend(q, q.Key(w.Friend), find.User, now)
+		h.pinResult(q, find, now)
 	default:
 		h.Directory.Find(q, now)
 	}
+}
+
+// pinResult gives all copies of a join the result of its first lookup, although the code or the friend may have moved
+// on. A retry thus reaches the lobby that has seated the user, and a delayed copy of a failed join finds none.
+func (h *host) pinResult(q *shard.Query, find *link.Find, now time.Time) {
+	outcomes, code := &h.shard.Storage.Outcomes, q.Answer.Code
+	request := shard.Request{To: core.Actor{Key: q.Key("")}, Caller: find.User, Content: find}
+	if copy(request.ID[:], find.Id); request.ID.IsZero() || code != link.Code_OK && code != link.Code_NOT_FOUND {
+		return
+	}
+	var writes []row.Write
+	switch earlier, stale := outcomes.Recall(&request, now); {
+	case earlier != nil:
+		q.SetCode(link.Code_OK, "")
+		setFound(q, earlier.Room, "the first attempt with this client_id found no lobby")
+	case stale:
+		q.SetCode(link.Code_ID_EXPIRED, shard.StaleID().Message)
+	default:
+		writes = outcomes.Record(&request, &kernel.Outcome{Room: q.Answer.Found.GetRoom()}, now)
+	}
+	outcomes.Answer(q, writes, now)
 }
 
 func setFound(q *shard.Query, room, ifNone string) {

@@ -70,12 +70,17 @@ func PartyOf(step *shard.DurableStep) seating.Party {
 func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	room, in, s := step.Actor.(*lobby.Room), &step.In, h.shard
 	env := &lobby.Env{Env: h.Chat.Env(step), Party: PartyOf(step), Random: rand.Uint64()}
-	if given, ok := in.Env.(*lobby.Env); ok { // the creation for a quick-join, below
-		env.Creator = given.Creator
+	if given, ok := in.Env.(*lobby.Env); ok { // the creation for a quick-join, below, or a resumed command
+		env.Creator, env.Founder = given.Creator, given.Founder
 	}
+	env.SessionFull = step.Cause.GetAct().GetSessionFull()
 	if join := in.Command.GetRoomJoin(); join != nil && !in.Resumed {
+		if join.Quick != nil && env.SessionFull && in.Veto.OK() {
+			in.Veto = lobby.RejectFullSession() // before it creates a lobby
+		}
 		// The first quick-join to arrive creates the lobby.
-		if join.Quick.GetCreate() != nil && room.Unused() && !env.LobbiesExhausted {
+		env.Founder = join.Quick.GetCreate() != nil && room.Unused() && !env.LobbiesExhausted && in.Veto.OK()
+		if env.Founder {
 			create := lobby.NewQuickCreate(join.Room, join.Quick, in.Backend, env.Defaults)
 			kernel.EnvOf[lobby.Env](create).Creator = in.User
 			step.RunFirst(*create, now)

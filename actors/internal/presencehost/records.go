@@ -67,7 +67,10 @@ func (h *Host) pendingOf(k core.Key) *pending {
 
 // store proposes a step's firm records and queues its lazy ones. It returns the proposal, or nil if there is none.
 // After an error, which is shard.ErrNoRoom or errNotUpgraded, nothing is stored.
-func (rs *records) store(u *user, records []presence.Record, now time.Time) (p *shard.Proposal, err error) {
+// The writes in other are committed with the firm records.
+func (rs *records) store(
+	u *user, records []presence.Record, other []row.Write, now time.Time,
+) (p *shard.Proposal, err error) {
 	h := rs.host
 	if userrow.NeedsNewer(records, h.shard.Config.Records()) {
 		return nil, errNotUpgraded
@@ -80,12 +83,12 @@ func (rs *records) store(u *user, records []presence.Record, now time.Time) (p *
 			firm = append(firm, r)
 		}
 	}
-	if len(firm) > 0 {
+	if len(firm)+len(other) > 0 {
 		q := u.pending()
 		if slices.ContainsFunc(firm, is[presence.Erased]) {
 			q.lazy = slices.DeleteFunc(q.lazy, func(r presence.Record) bool { return !is[presence.Event](r) })
 		}
-		p = h.storage.NewProposal(nil)
+		p = h.storage.NewProposal(other)
 		rs.proposeLazy(p, q, now) // they are older
 		rs.propose(p, &batch{host: h, of: q, records: firm}, now)
 		p.AddDeferred(now)

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"time"
 
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/row"
 	"muster/actors/row/userrow"
 	"muster/actors/shard"
 )
@@ -101,14 +103,9 @@ func (u *user) Drained() {
 // step applies an input and proposes its records. The rest of its output waits until they are committed.
 func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt, now time.Time) {
 	h, activeUntil := u.host, u.state.ActiveUntil()
-	var out presence.Output
-	if attempt == nil {
-		out = u.state.Step(now, in)
-	} else {
-		out = u.state.StepOnce(now, in, attempt)
-	}
+	out, rejection := u.execute(in, cause.GetAct(), attempt, now)
 	out.Records = userrow.ForVersion(out.Records, h.shard.Config.Records())
-	p, err := h.records.store(u, out.Records, now)
+	p, err := h.records.store(u, out.Records, rejection, now)
 	if err != nil && isReport(in) {
 		h.records.addLazy(u.pending(), out.Records)
 	} else if err != nil {
@@ -236,4 +233,38 @@ func (u *user) linger(now time.Time) bool {
 	}
 	u.TickBy(now.Add(h.cfg.Linger))
 	return true
+}
+
+// execute steps the user, unless the input is a copy of a command that was rejected. If it rejects a command, it
+// returns the writes that record that. act and attempt may be nil.
+func (u *user) execute(
+	in presence.Input, act *link.Act, attempt *presence.Attempt, now time.Time,
+) (out presence.Output, rejection []row.Write) {
+	outcomes, applied := &u.host.storage.Outcomes, attempt != nil && attempt.Known != nil
+	request := shard.Request{To: u.Name(), Caller: u.Key.User, ID: shard.RequestID(act), Content: act}
+	if p, ok := in.(presence.Publish); ok {
+		request.Caller, request.ID, request.Backend = p.Sender, kernel.ClientID(p.ID), p.Sender == ""
+		applied = p.Known != nil
+	}
+	_, undoes := in.(presence.TransferRefused) // the second half of a command whose ID is recorded as applied
+	switch earlier, stale := outcomes.Recall(&request, now); {
+	case undoes:
+		out = u.state.Step(now, in)
+	case earlier != nil:
+		return u.skip(outcomes.Replay(earlier), now), nil
+	case stale && !applied:
+		return u.skip(shard.StaleID(), now), nil
+	case attempt == nil:
+		out = u.state.Step(now, in)
+	default:
+		out = u.state.StepOnce(now, in, attempt)
+	}
+	return out, outcomes.RecordRejection(&request, &kernel.Reply{Code: out.Reply.Code, Message: out.Reply.Message}, now)
+}
+
+// skip rejects an input without applying it. The user still takes a step, because the shard counts one for each input.
+func (u *user) skip(r kernel.Reply, now time.Time) presence.Output {
+	out := u.state.Step(now, presence.Wake{})
+	out.Reply = presence.Reply{Code: r.Code, Message: r.Message}
+	return out
 }

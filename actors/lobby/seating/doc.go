@@ -14,6 +14,7 @@
 //	ready.go, launch.go            the ready check and countdown; the game and its server
 //	messages.proto                 messages between lobbies, queues and seats actors
 //	group.go, rejections.go        seats in an exclusive group
+//	probes.go                      confirming a seat or a ticket that a switch may replace
 //	party.go, match.go             users who join together; the players of a match
 //	backfill.go                    more players for a match, from its pool
 package seating

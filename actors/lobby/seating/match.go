@@ -99,7 +99,7 @@ func (s *Step) DeclineMatch(users []string) {
 // PoolForbidsMove reports whether a member's own move would change the sides of a match that no player controls.
 func (s *Step) PoolForbidsMove(w Want) bool {
 	from := s.seats[w.User].GetShown().GetType()
-	return s.head.Rules != nil && s.ownerless() && w.Type != from &&
+	return s.head.Rules != nil && s.Ownerless() && w.Type != from &&
 		(s.head.Rules.FixedTeams || w.Type == wire.Spectator || from == wire.Spectator)
 }
 
@@ -107,7 +107,7 @@ func (s *Step) PoolForbidsMove(w Want) bool {
 // overrides the pool's number.
 func (s *Step) lacksPlayers(counts func(user string) bool) bool {
 	missing := int(s.head.Rules.GetSize())
-	if missing == 0 || !s.ownerless() || s.Settings.GetMinReady() != 0 {
+	if missing == 0 || !s.Ownerless() || s.Settings.GetMinReady() != 0 {
 		return false
 	}
 	for user := range s.seats {

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"log/slog"
@@ -9,6 +8,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/clients/wire/rawjson"
 	"muster/edge/hooks"
 	"muster/edge/request"
 )
@@ -47,14 +47,19 @@ func (m *Moderation) intercept(r *Run) bool {
 		var err *wire.Error
 		r.Transport.Hold() // or the sender's next message could overtake this one
 		r.Transport.Offload(func() { err = m.moderate(act, written, failOpen) }, func() {
-			if err != nil {
-				r.Transport.Finish(nil, err)
-			} else {
+			if err == nil || r.veto(hookCodes[wire.Code(err.Code)], err) {
 				r.Submit(nil)
+			} else {
+				r.Transport.Finish(nil, err)
 			}
 		})
 	}
 	return moderated
+}
+
+// hookCodes maps the final errors of moderate to the codes that a core node records.
+var hookCodes = map[wire.Code]link.Code{
+	wire.CodePermissionDenied: link.Code_DENIED, wire.CodeBadRequest: link.Code_BAD_REQUEST,
 }
 
 // moderate calls the hook. It returns an error if the message must not be stored.
@@ -81,8 +86,8 @@ func (m *Moderation) moderate(act *link.Act, w *wire.Written, failOpen bool) *wi
 // good: a retry would get the same verdict, and the hook does not want the original stored.
 func (m *Moderation) rewrite(act *link.Act, w *wire.Written, v hooks.Verdict) *wire.Error {
 	text := *w.Body
-	if body := new(bytes.Buffer); json.Compact(body, v.Body) == nil && body.String() != "null" {
-		text = body.String()
+	if body := rawjson.Compact(string(v.Body)); body != "" && body != "null" {
+		text = body
 	} else if v.Preview == "" {
 		return nil
 	}

@@ -38,6 +38,7 @@ type Run struct {
 	entry   *request.Command
 	pending int                            // responses still to come; 0 after a refusal
 	then    func(*wire.Reply, *wire.Error) // see Submit
+	vetoed  *wire.Error                    // see veto
 }
 
 // Start runs the command to its end. hook is nil if the caller's messages are not moderated.
@@ -53,12 +54,12 @@ func (r *Run) Start(from request.Caller, hook *Moderation) {
 
 // Route makes c the run's command and builds its Messages.
 func (r *Run) Route(from request.Caller, c *wire.Command) {
-	r.Command, r.entry = c, request.Of(c)
+	r.Command, r.entry, r.vetoed = c, request.Of(c), nil
 	r.Messages = r.entry.Messages(from, c)
 }
 
 // Consult sends the queries of [request.Prerequisites], adds their answers to the command's message, and calls then.
-// If a query fails, it finishes the run instead.
+// If a query fails, it vetoes the command, or else finishes the run instead.
 func (r *Run) Consult(queries []*link.Up, then func()) {
 	if len(queries) == 0 {
 		then()
@@ -66,15 +67,34 @@ func (r *Run) Consult(queries []*link.Up, then func()) {
 	}
 	r.Transport.Gather(queries, func(responses []*link.Down) {
 		for _, d := range responses {
-			if err := r.Transport.Refusal(d); err != nil {
-				r.Transport.Finish(nil, err)
-				return
+			err := r.Transport.Refusal(d)
+			if err == nil {
+				request.AddPrerequisite(r.Messages[0].GetAct(), d.GetAnswer())
+				continue
 			}
-			request.AddPrerequisite(r.Messages[0].GetAct(), d.GetAnswer())
+			if r.veto(d.GetAnswer().GetCode(), err) {
+				break
+			}
+			r.Transport.Finish(nil, err)
+			return
 		}
 		then()
 	})
 }
+
+// veto makes Submit reject the command with an error that the edge node has found. Only the owner knows whether another
+// copy has already succeeded, and can keep a later one from succeeding. It returns false if the owner need not be
+// asked, because the error is temporary or the command has no client ID.
+func (r *Run) veto(code link.Code, err *wire.Error) bool {
+	if err.Retryable || len(r.Messages[0].GetAct().GetId()) == 0 {
+		return false
+	}
+	r.Messages[0], r.vetoed = r.Messages[0].Vetoed(code, err.Message), err
+	return true
+}
+
+// Vetoed reports whether the command was submitted only to record a rejection.
+func (r *Run) Vetoed() bool { return r.vetoed != nil }
 
 // Submit sends Messages to the owner and passes the outcome to then. If then is nil, the outcome finishes the run.
 func (r *Run) Submit(then func(*wire.Reply, *wire.Error)) {
@@ -89,7 +109,9 @@ func (r *Run) Receive(response *link.Down) bool {
 		return false
 	}
 	if err := r.Transport.Refusal(response); err != nil {
-		r.pending = 0
+		if r.pending = 0; r.vetoed != nil && !err.Retryable { // an older core node rejects a veto as unknown
+			err = r.vetoed
+		}
 		r.conclude(nil, err)
 		return false
 	}

@@ -1,0 +1,20 @@
+package link
+
+import "muster/clients/wire"
+
+// Request returns the act's command, whether or not it is vetoed, or nil.
+func (a *Act) Request() *wire.Command {
+	if veto := a.GetVeto(); veto != nil {
+		return veto.Command
+	}
+	return a.GetCommand()
+}
+
+// Vetoed returns a message like m that asks the owner of its command to record a rejection instead of executing it.
+func (m *Up) Vetoed(code Code, message string) *Up {
+	a := m.GetAct()
+	return &Up{Shard: m.Shard, Body: &Up_Act{Act: &Act{
+		App: a.App, User: a.User, Session: a.Session, Conn: a.Conn, Id: a.Id, List: a.List, Room: a.Room,
+		Resender: a.Resender, What: &Act_Veto{Veto: &Veto{Command: a.Request(), Code: code, Message: message}},
+	}}}
+}

@@ -1,0 +1,41 @@
+package match
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"muster/actors/core"
+)
+
+// A user switches away and asks to come back as soon as they are answered. In whatever order the actors' messages
+// arrive, they end where the last answer says.
+func TestSwitchAndBack(t *testing.T) {
+	for _, c := range []struct{ first, second, command string }{
+		{"game:a", "game:b", `{"room.join":{"switch":true}}`},
+		{"game", "arena", `{"queue.join":{"switch":true}}`},
+	} {
+		for seed := range uint64(50) {
+			w, rng := newWorld("game:matcher=outside", "arena:matcher=outside"), rand.New(rand.NewPCG(seed, 0))
+			for _, room := range []string{"game:a", "game:b"} {
+				w.want(t, core.OK, "", room, `{"room.create":{}}`)
+			}
+			for _, to := range []string{c.first, c.second, c.first} {
+				for answer := core.Busy; answer != core.OK; {
+					call := w.send("ann", to, c.command)
+					for call.reply == nil {
+						w.carry(rng.IntN(len(w.buckets)))
+					}
+					if answer = call.reply.Code; answer == core.Busy {
+						w.settle()
+					} else if answer != core.OK {
+						t.Fatalf("seed %d: %+v", seed, call.reply)
+					}
+				}
+			}
+			w.settle()
+			if holds := holdsOf(w.rowsOf("ann")); len(holds) != 1 || holds[0].holder != c.first {
+				t.Fatalf("seed %d: the answer was %s, but the user holds %v", seed, c.first, holds)
+			}
+		}
+	}
+}
