@@ -72,7 +72,7 @@ func TestConversationList(t *testing.T) {
 		t.Fatal(err)
 	}
 	listedAs(t, bob, "[ann 1/2 1+0 ann:three hidden:false]")
-	listedAs(t, ann, "[ 1/5 0+0 ann: hidden:false][bob 1/2 0+0 ann:three hidden:false]")
+	listedAs(t, ann, "[bob 1/2 0+0 ann:three hidden:false][ 1/5 0+0 ann: hidden:false]")
 }
 
 // A bot hears what is said in all of its rooms, also in those that are new, and goes on where it was when it comes

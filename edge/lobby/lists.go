@@ -164,7 +164,7 @@ func (l *Lists) poll(list listKey, m *wire.LobbyList) {
 
 // chargePoll splits the cost of a poll among the watchers who can afford it. A list is not polled while none can.
 func chargePoll(watches []*listWatch, m *wire.LobbyList, d *link.Down) {
-	work := link.WorkPerRoom + d.Work() + link.WorkPerJSONKiB*proto.Size(m)>>10 +
+	work := link.WorkPerRoom + d.Work() + link.WorkPerFilterKiB*proto.Size(m)>>10 +
 		2*link.WorkPerReplyKiB*proto.Size(d)>>10 // for the checksum and the frame
 	for _, w := range watches {
 		if w.socket.HasSpareWork() {

@@ -66,5 +66,5 @@ func filterWork(filters []*wire.LobbyFilter) int {
 	for _, f := range filters {
 		bytes += len(f.GetValue())
 	}
-	return link.WorkPerJSONKiB * bytes >> 10
+	return link.WorkPerFilterKiB * bytes >> 10
 }

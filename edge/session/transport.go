@@ -196,7 +196,8 @@ func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
 	if x.switching = false; x.reserved != "" {
 		x.at.hub.Pass(x.s.User.Shard, func() { rooms.Unreserve(x.s, x.reserved) })
 	}
-	if x.span.End(err.GetName()); x.large { // its owner is in the user's shard, so this is the home hub
+	large := x.large
+	if x.span.End(err.GetName()); large { // its owner is in the user's shard, so this is the home hub
 		x.large = false
 		userOf(x.s.User).largeReplies--
 	}
@@ -204,6 +205,8 @@ func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
 		switch {
 		case err != nil:
 			x.s.Reject(x.Command.Id, err)
+		case large:
+			x.s.Reply(r) // at once, so that the next command finds out whether the client is reading
 		case r.GetLobbyToken() != nil:
 			go x.home.all.replySigned(x.s, r)
 		default:
