@@ -134,7 +134,7 @@ namespace Muster {
 			var all = new List<ScheduledMessage>();
 			var request = new Scheduled { Limit = 100 };
 			do {
-				var page = await CallAsync(request, cancel);
+				var page = await Loop.Result(CallAsync(request, cancel));
 				all.AddRange(page.Messages);
 				request.After = page.Next;
 			} while (request.After != "");
