@@ -79,6 +79,8 @@ func (w *town) user(id string) *Reach {
 	return w.reach[id]
 }
 
+var quotas = conversations.Quotas{}.WithDefaults()
+
 var kinds = map[string]*kernel.Kind{
 	chat.RoomKind: lobby.Rooms, chat.ListKind: conversations.Lists, NotifierKind: Notifiers,
 }
@@ -90,6 +92,8 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	switch r.name.Kind {
 	case chat.RoomKind:
 		in.Env = &lobby.Env{Env: chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}}}
+	case chat.ListKind:
+		in.Env = &conversations.Env{Quotas: quotas, IsContact: func(string) bool { return false }}
 	case NotifierKind:
 		in.Env = new(*w.user(r.name.User))
 	}
