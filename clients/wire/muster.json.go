@@ -2847,6 +2847,8 @@ func (x *Lobby) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"went":`, x.Went)
 	b = putNumber(b, start, `"went_at":`, x.WentAt)
 	b = putMessage(b, start, `"match":`, x.Match)
+	b = putString(b, start, `"waiting_for":`, x.WaitingFor)
+	b = putNumber(b, start, `"missing":`, x.Missing)
 	return append(b, '}')
 }
 
@@ -2889,6 +2891,10 @@ func (x *Lobby) decodeJSON(d *jx.Decoder) error {
 				x.Match = v
 				f.end("match", v.decodeJSON(d))
 			}
+		case "waiting_for":
+			f.str(16, "waiting_for", &x.WaitingFor)
+		case "missing":
+			number(&f, 17, "missing", &x.Missing)
 		default:
 			f.skip()
 		}
@@ -3839,6 +3845,7 @@ func (x *ListedLobby) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"build":`, x.Build)
 	b = putRaw(b, start, `"public":`, x.Public)
 	b = putBool(b, start, `"unattended":`, x.Unattended)
+	b = putBool(b, start, `"custom":`, x.Custom)
 	return append(b, '}')
 }
 
@@ -3872,6 +3879,8 @@ func (x *ListedLobby) decodeJSON(d *jx.Decoder) error {
 			f.raw(11, "public", &x.Public)
 		case "unattended":
 			f.boolean(12, "unattended", &x.Unattended)
+		case "custom":
+			f.boolean(13, "custom", &x.Custom)
 		default:
 			f.skip()
 		}
@@ -4018,6 +4027,7 @@ func (x *LobbyReady) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"room":`, x.Room)
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putBool(b, start, `"ready":`, x.Ready)
+	b = putNumber(b, start, `"seen":`, x.Seen)
 	return append(b, '}')
 }
 
@@ -4031,6 +4041,8 @@ func (x *LobbyReady) decodeJSON(d *jx.Decoder) error {
 			f.str(1, "client_id", &x.ClientId)
 		case "ready":
 			f.boolean(2, "ready", &x.Ready)
+		case "seen":
+			number(&f, 3, "seen", &x.Seen)
 		default:
 			f.skip()
 		}
@@ -4049,6 +4061,7 @@ func (x *LobbyStart) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	b = putNumber(b, start, `"term":`, x.Term)
 	b = putBool(b, start, `"cancel":`, x.Cancel)
+	b = putNumber(b, start, `"seen":`, x.Seen)
 	return append(b, '}')
 }
 
@@ -4064,6 +4077,8 @@ func (x *LobbyStart) decodeJSON(d *jx.Decoder) error {
 			number(&f, 2, "term", &x.Term)
 		case "cancel":
 			f.boolean(3, "cancel", &x.Cancel)
+		case "seen":
+			number(&f, 4, "seen", &x.Seen)
 		default:
 			f.skip()
 		}

@@ -6501,7 +6501,14 @@ type Lobby struct {
 	// For a party, when it joined the lobby in `went`, in Unix milliseconds.
 	WentAt uint64 `protobuf:"varint,62,opt,name=went_at,json=wentAt,proto3" json:"went_at,omitempty"`
 	// Details of the match, if matchmaking created the lobby.
-	Match         *LobbyMatch `protobuf:"bytes,61,opt,name=match,proto3" json:"match,omitempty"`
+	Match *LobbyMatch `protobuf:"bytes,61,opt,name=match,proto3" json:"match,omitempty"`
+	// Why the game is not starting: `reopen` (the room is closed), `players` (too few), `joins` (users with reserved
+	// seats have not joined), `owner` or `backend` (who must send `lobby.start`), `ready` (too few players are ready),
+	// `retry` (after a cancellation or a failed launch, a player must send `lobby.ready` again) or `server` (the game
+	// server has not attached). Absent in the phases `countdown` and `in_game`.
+	WaitingFor string `protobuf:"bytes,95,opt,name=waiting_for,json=waitingFor,proto3" json:"waiting_for,omitempty"`
+	// If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`.
+	Missing       uint32 `protobuf:"varint,96,opt,name=missing,proto3" json:"missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6646,6 +6653,20 @@ func (x *Lobby) GetMatch() *LobbyMatch {
 		return x.Match
 	}
 	return nil
+}
+
+func (x *Lobby) GetWaitingFor() string {
+	if x != nil {
+		return x.WaitingFor
+	}
+	return ""
+}
+
+func (x *Lobby) GetMissing() uint32 {
+	if x != nil {
+		return x.Missing
+	}
+	return 0
 }
 
 // Seat is one user's place in a lobby.
@@ -8194,7 +8215,8 @@ type RoomJoin struct {
 	Build string `protobuf:"bytes,21,opt,name=build,proto3" json:"build,omitempty"`
 	// If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position,
 	// which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15
-	// seconds and notifies them through their outbox. They must then join again with a new `client_id`.
+	// seconds and notifies them through their outbox. They must then join again with a new `client_id`. During a game,
+	// the user waits for backfill or for the end of the game.
 	Wait bool `protobuf:"varint,22,opt,name=wait,proto3" json:"wait,omitempty"`
 	// For a lobby, the user's member data.
 	Data *MemberData `protobuf:"bytes,23,opt,name=data,proto3" json:"data,omitempty"`
@@ -8759,7 +8781,10 @@ type ListedLobby struct {
 	// The `public` part of the lobby's document.
 	Public string `protobuf:"bytes,12,opt,name=public,proto3" json:"public,omitempty"`
 	// True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby.
-	Unattended    bool `protobuf:"varint,40,opt,name=unattended,proto3" json:"unattended,omitempty"`
+	Unattended bool `protobuf:"varint,40,opt,name=unattended,proto3" json:"unattended,omitempty"`
+	// True if the lobby differs from its kind in a locked setting that your backend did not set, because the lobby is
+	// older than the lock. Quick join skips such a lobby.
+	Custom        bool `protobuf:"varint,95,opt,name=custom,proto3" json:"custom,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8881,6 +8906,13 @@ func (x *ListedLobby) GetPublic() string {
 func (x *ListedLobby) GetUnattended() bool {
 	if x != nil {
 		return x.Unattended
+	}
+	return false
+}
+
+func (x *ListedLobby) GetCustom() bool {
+	if x != nil {
+		return x.Custom
 	}
 	return false
 }
@@ -9190,7 +9222,10 @@ type LobbyReady struct {
 	// copy of it arrives late.
 	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	// True if the user is ready to play.
-	Ready         bool `protobuf:"varint,3,opt,name=ready,proto3" json:"ready,omitempty"`
+	Ready bool `protobuf:"varint,3,opt,name=ready,proto3" json:"ready,omitempty"`
+	// The `head` of the lobby state that the user saw. If set, getting ready fails with `CONFLICT` if someone else has
+	// since changed the lobby's rules or public document, or the user's team. The client SDKs set it for you.
+	Seen          uint64 `protobuf:"varint,4,opt,name=seen,proto3" json:"seen,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9246,6 +9281,13 @@ func (x *LobbyReady) GetReady() bool {
 	return false
 }
 
+func (x *LobbyReady) GetSeen() uint64 {
+	if x != nil {
+		return x.Seen
+	}
+	return 0
+}
+
 // LobbyStart starts a lobby's game and marks the owner as ready. The countdown begins if enough players are ready;
 // otherwise the ready check begins. Only the owner can start the game.
 type LobbyStart struct {
@@ -9258,7 +9300,9 @@ type LobbyStart struct {
 	// If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
 	Term uint64 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
 	// If true, cancel the start instead: the lobby returns from `ready`, `countdown` or `allocating` to `open`.
-	Cancel        bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	Cancel bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	// Like `seen` in `lobby.ready`, because starting also marks the user as ready.
+	Seen          uint64 `protobuf:"varint,5,opt,name=seen,proto3" json:"seen,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9319,6 +9363,13 @@ func (x *LobbyStart) GetCancel() bool {
 		return x.Cancel
 	}
 	return false
+}
+
+func (x *LobbyStart) GetSeen() uint64 {
+	if x != nil {
+		return x.Seen
+	}
+	return 0
 }
 
 // LobbyOwner transfers the ownership of a lobby, or names the owner's successors. Only the owner can do this.
@@ -15936,7 +15987,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x12\n" +
 	"\x04hold\x18\x05 \x01(\bR\x04hold\x12\x10\n" +
 	"\x03end\x18\x06 \x01(\bR\x03end\x12\x1b\n" +
-	"\tclient_id\x18\a \x01(\tR\bclientId\"\xad\x03\n" +
+	"\tclient_id\x18\a \x01(\tR\bclientId\"\xe8\x03\n" +
 	"\x05Lobby\x12%\n" +
 	"\x05seats\x18\x01 \x03(\v2\x0f.muster.v1.SeatR\x05seats\x12 \n" +
 	"\bcapacity\x18\x02 \x01(\rB\x04\xa8\xb5\x18\x01R\bcapacity\x12\x14\n" +
@@ -15954,7 +16005,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04code\x182 \x01(\tR\x04code\x12\x12\n" +
 	"\x04went\x18< \x01(\tR\x04went\x12\x17\n" +
 	"\awent_at\x18> \x01(\x04R\x06wentAt\x12+\n" +
-	"\x05match\x18= \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\"\x81\x02\n" +
+	"\x05match\x18= \x01(\v2\x15.muster.v1.LobbyMatchR\x05match\x12\x1f\n" +
+	"\vwaiting_for\x18_ \x01(\tR\n" +
+	"waitingFor\x12\x18\n" +
+	"\amissing\x18` \x01(\rR\amissing\"\x81\x02\n" +
 	"\x04Seat\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1c\n" +
 	"\x06number\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06number\x12\x1a\n" +
@@ -16120,7 +16174,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\alobbies\x18\x01 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\tR\x04next\x12\x14\n" +
-	"\x05watch\x18\x04 \x01(\tR\x05watch\"\xf2\x02\n" +
+	"\x05watch\x18\x04 \x01(\tR\x05watch\"\x8a\x03\n" +
 	"\vListedLobby\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12#\n" +
 	"\n" +
@@ -16138,7 +16192,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06public\x18\f \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\n" +
 	"unattended\x18( \x01(\bR\n" +
-	"unattended\"9\n" +
+	"unattended\x12\x16\n" +
+	"\x06custom\x18_ \x01(\bR\x06custom\"9\n" +
 	"\tFreeSeats\x12\x18\n" +
 	"\x04type\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04type\x12\x12\n" +
 	"\x04free\x18\x02 \x01(\rR\x04free\"A\n" +
@@ -16158,18 +16213,20 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05until\x18\x04 \x01(\x04R\x05until\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04term\x18\x1e \x01(\x04R\x04term\x12\x14\n" +
-	"\x05final\x18- \x01(\bR\x05final\"Y\n" +
+	"\x05final\x18- \x01(\bR\x05final\"m\n" +
 	"\n" +
 	"LobbyReady\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x14\n" +
-	"\x05ready\x18\x03 \x01(\bR\x05ready\"o\n" +
+	"\x05ready\x18\x03 \x01(\bR\x05ready\x12\x12\n" +
+	"\x04seen\x18\x04 \x01(\x04R\x04seen\"\x83\x01\n" +
 	"\n" +
 	"LobbyStart\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x16\n" +
-	"\x06cancel\x18\x04 \x01(\bR\x06cancel\"\x8b\x01\n" +
+	"\x06cancel\x18\x04 \x01(\bR\x06cancel\x12\x12\n" +
+	"\x04seen\x18\x05 \x01(\x04R\x04seen\"\x8b\x01\n" +
 	"\n" +
 	"LobbyOwner\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +

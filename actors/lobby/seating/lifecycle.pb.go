@@ -35,6 +35,7 @@ type Life struct {
 	Held          bool                   `protobuf:"varint,6,opt,name=held,proto3" json:"held,omitempty"`                            // no automatic start until a player sets their ready flag again
 	Server        string                 `protobuf:"bytes,7,opt,name=server,proto3" json:"server,omitempty"`                         // where the current game runs
 	Launches      uint64                 `protobuf:"varint,8,opt,name=launches,proto3" json:"launches,omitempty"`
+	RulesChange   *RulesChange           `protobuf:"bytes,9,opt,name=rules_change,json=rulesChange,proto3" json:"rules_change,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -125,11 +126,87 @@ func (x *Life) GetLaunches() uint64 {
 	return 0
 }
 
+func (x *Life) GetRulesChange() *RulesChange {
+	if x != nil {
+		return x.RulesChange
+	}
+	return nil
+}
+
+// RulesChange locates the last change that players must have seen before they get ready.
+type RulesChange struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`                                 // of its entry
+	By            uint64                 `protobuf:"varint,2,opt,name=by,proto3" json:"by,omitempty"`                                         // the seat number of the member who made it, or 0
+	Earlier       uint64                 `protobuf:"varint,3,opt,name=earlier,proto3" json:"earlier,omitempty"`                               // the offset of the last change that this member did not make
+	DuringLaunch  bool                   `protobuf:"varint,4,opt,name=during_launch,json=duringLaunch,proto3" json:"during_launch,omitempty"` // it did not reset the ready flags, because a launch was under way
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RulesChange) Reset() {
+	*x = RulesChange{}
+	mi := &file_actors_lobby_seating_lifecycle_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RulesChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RulesChange) ProtoMessage() {}
+
+func (x *RulesChange) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_lobby_seating_lifecycle_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RulesChange.ProtoReflect.Descriptor instead.
+func (*RulesChange) Descriptor() ([]byte, []int) {
+	return file_actors_lobby_seating_lifecycle_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *RulesChange) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *RulesChange) GetBy() uint64 {
+	if x != nil {
+		return x.By
+	}
+	return 0
+}
+
+func (x *RulesChange) GetEarlier() uint64 {
+	if x != nil {
+		return x.Earlier
+	}
+	return 0
+}
+
+func (x *RulesChange) GetDuringLaunch() bool {
+	if x != nil {
+		return x.DuringLaunch
+	}
+	return false
+}
+
 var File_actors_lobby_seating_lifecycle_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_lifecycle_proto_rawDesc = "" +
 	"\n" +
-	"$actors/lobby/seating/lifecycle.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\xd5\x01\n" +
+	"$actors/lobby/seating/lifecycle.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x93\x02\n" +
 	"\x04Life\x12&\n" +
 	"\x05shown\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x05shown\x12\x14\n" +
 	"\x05owned\x18\x02 \x01(\bR\x05owned\x12\x12\n" +
@@ -139,7 +216,13 @@ const file_actors_lobby_seating_lifecycle_proto_rawDesc = "" +
 	"\x05awake\x18\x05 \x01(\bR\x05awake\x12\x12\n" +
 	"\x04held\x18\x06 \x01(\bR\x04held\x12\x16\n" +
 	"\x06server\x18\a \x01(\tR\x06server\x12\x1a\n" +
-	"\blaunches\x18\b \x01(\x04R\blaunchesB\x1dZ\x1bmuster/actors/lobby/seatingb\x06proto3"
+	"\blaunches\x18\b \x01(\x04R\blaunches\x12<\n" +
+	"\frules_change\x18\t \x01(\v2\x19.muster.lobby.RulesChangeR\vrulesChange\"t\n" +
+	"\vRulesChange\x12\x16\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x0e\n" +
+	"\x02by\x18\x02 \x01(\x04R\x02by\x12\x18\n" +
+	"\aearlier\x18\x03 \x01(\x04R\aearlier\x12#\n" +
+	"\rduring_launch\x18\x04 \x01(\bR\fduringLaunchB\x1dZ\x1bmuster/actors/lobby/seatingb\x06proto3"
 
 var (
 	file_actors_lobby_seating_lifecycle_proto_rawDescOnce sync.Once
@@ -153,18 +236,20 @@ func file_actors_lobby_seating_lifecycle_proto_rawDescGZIP() []byte {
 	return file_actors_lobby_seating_lifecycle_proto_rawDescData
 }
 
-var file_actors_lobby_seating_lifecycle_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_actors_lobby_seating_lifecycle_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_actors_lobby_seating_lifecycle_proto_goTypes = []any{
-	(*Life)(nil),       // 0: muster.lobby.Life
-	(*wire.Lobby)(nil), // 1: muster.v1.Lobby
+	(*Life)(nil),        // 0: muster.lobby.Life
+	(*RulesChange)(nil), // 1: muster.lobby.RulesChange
+	(*wire.Lobby)(nil),  // 2: muster.v1.Lobby
 }
 var file_actors_lobby_seating_lifecycle_proto_depIdxs = []int32{
-	1, // 0: muster.lobby.Life.shown:type_name -> muster.v1.Lobby
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	2, // 0: muster.lobby.Life.shown:type_name -> muster.v1.Lobby
+	1, // 1: muster.lobby.Life.rules_change:type_name -> muster.lobby.RulesChange
+	2, // [2:2] is the sub-list for method output_type
+	2, // [2:2] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_actors_lobby_seating_lifecycle_proto_init() }
@@ -178,7 +263,7 @@ func file_actors_lobby_seating_lifecycle_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_lobby_seating_lifecycle_proto_rawDesc), len(file_actors_lobby_seating_lifecycle_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   1,
+			NumMessages:   2,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

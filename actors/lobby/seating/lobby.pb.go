@@ -26,24 +26,26 @@ const (
 
 // Head describes the lobby as a whole.
 type Head struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Status        *wire.Lobby            `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`    // as last logged, without seats
-	Numbers       uint64                 `protobuf:"varint,2,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest seat number so far
-	Places        uint64                 `protobuf:"varint,20,opt,name=places,proto3" json:"places,omitempty"`  // the highest waitlist number so far
-	Code          string                 `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`       // the requested code
-	CodeGranted   bool                   `protobuf:"varint,51,opt,name=code_granted,json=codeGranted,proto3" json:"code_granted,omitempty"`
-	Reservations  uint64                 `protobuf:"varint,60,opt,name=reservations,proto3" json:"reservations,omitempty"` // the number of the last group reservation
-	Went          string                 `protobuf:"bytes,61,opt,name=went,proto3" json:"went,omitempty"`                  // for a party: the last lobby that it joined
-	WentAt        uint64                 `protobuf:"varint,62,opt,name=went_at,json=wentAt,proto3" json:"went_at,omitempty"`
-	Match         *wire.LobbyMatch       `protobuf:"bytes,63,opt,name=match,proto3" json:"match,omitempty"`
-	Awaited       []string               `protobuf:"bytes,64,rep,name=awaited,proto3" json:"awaited,omitempty"` // the players of the match, until all have joined
-	Life          *Life                  `protobuf:"bytes,30,opt,name=life,proto3" json:"life,omitempty"`
-	Backfill      *Backfill              `protobuf:"bytes,85,opt,name=backfill,proto3" json:"backfill,omitempty"` // absent unless the match's pool refills it
-	Rules         *MatchRules            `protobuf:"bytes,90,opt,name=rules,proto3" json:"rules,omitempty"`
-	Subscriptions []*Subscription        `protobuf:"bytes,91,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"` // for a party: its tickets, oldest first
-	Running       bool                   `protobuf:"varint,92,opt,name=running,proto3" json:"running,omitempty"`            // Holding.running, as the players' seats actors were last sent it
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Status          *wire.Lobby            `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`    // as last logged, without seats
+	Numbers         uint64                 `protobuf:"varint,2,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest seat number so far
+	Places          uint64                 `protobuf:"varint,20,opt,name=places,proto3" json:"places,omitempty"`  // the highest waitlist number so far
+	Code            string                 `protobuf:"bytes,50,opt,name=code,proto3" json:"code,omitempty"`       // the requested code
+	CodeGranted     bool                   `protobuf:"varint,51,opt,name=code_granted,json=codeGranted,proto3" json:"code_granted,omitempty"`
+	Reservations    uint64                 `protobuf:"varint,60,opt,name=reservations,proto3" json:"reservations,omitempty"` // the number of the last group reservation
+	Went            string                 `protobuf:"bytes,61,opt,name=went,proto3" json:"went,omitempty"`                  // for a party: the last lobby that it joined
+	WentAt          uint64                 `protobuf:"varint,62,opt,name=went_at,json=wentAt,proto3" json:"went_at,omitempty"`
+	Match           *wire.LobbyMatch       `protobuf:"bytes,63,opt,name=match,proto3" json:"match,omitempty"`
+	Awaited         []string               `protobuf:"bytes,64,rep,name=awaited,proto3" json:"awaited,omitempty"` // the players of the match, until all have joined
+	Life            *Life                  `protobuf:"bytes,30,opt,name=life,proto3" json:"life,omitempty"`
+	Backfill        *Backfill              `protobuf:"bytes,85,opt,name=backfill,proto3" json:"backfill,omitempty"` // absent unless the match's pool refills it
+	Rules           *MatchRules            `protobuf:"bytes,90,opt,name=rules,proto3" json:"rules,omitempty"`
+	Subscriptions   []*Subscription        `protobuf:"bytes,91,rep,name=subscriptions,proto3" json:"subscriptions,omitempty"`                            // for a party: its tickets, oldest first
+	Running         bool                   `protobuf:"varint,92,opt,name=running,proto3" json:"running,omitempty"`                                       // Holding.running, as the players' seats actors were last sent it
+	Custom          bool                   `protobuf:"varint,95,opt,name=custom,proto3" json:"custom,omitempty"`                                         // ListedLobby.custom
+	BackendSettings []string               `protobuf:"bytes,96,rep,name=backend_settings,json=backendSettings,proto3" json:"backend_settings,omitempty"` // the paths of the settings that the backend has overridden, sorted
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Head) Reset() {
@@ -181,15 +183,30 @@ func (x *Head) GetRunning() bool {
 	return false
 }
 
+func (x *Head) GetCustom() bool {
+	if x != nil {
+		return x.Custom
+	}
+	return false
+}
+
+func (x *Head) GetBackendSettings() []string {
+	if x != nil {
+		return x.BackendSettings
+	}
+	return nil
+}
+
 // Seat is the place of one user.
 type Seat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Shown         *wire.Seat             `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"`              // what members see, without the user
-	Self          string                 `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`               // JSON that only the user sees
-	Lost          int64                  `protobuf:"varint,30,opt,name=lost,proto3" json:"lost,omitempty"`              // since when the user has been disconnected
-	Reservation   *GroupReservation      `protobuf:"bytes,60,opt,name=reservation,proto3" json:"reservation,omitempty"` // in an exclusive group, unless the seat is only reserved
-	Attributes    string                 `protobuf:"bytes,85,opt,name=attributes,proto3" json:"attributes,omitempty"`   // Player.attributes, if the seat was given by a pool
-	Details       *wire.MatchPlayer      `protobuf:"bytes,90,opt,name=details,proto3" json:"details,omitempty"`         // Player.details, likewise
+	Shown         *wire.Seat             `protobuf:"bytes,1,opt,name=shown,proto3" json:"shown,omitempty"`                      // what members see, without the user
+	Self          string                 `protobuf:"bytes,20,opt,name=self,proto3" json:"self,omitempty"`                       // JSON that only the user sees
+	Lost          int64                  `protobuf:"varint,30,opt,name=lost,proto3" json:"lost,omitempty"`                      // since when the user has been disconnected
+	Reservation   *GroupReservation      `protobuf:"bytes,60,opt,name=reservation,proto3" json:"reservation,omitempty"`         // in an exclusive group, unless the seat is only reserved
+	Attributes    string                 `protobuf:"bytes,85,opt,name=attributes,proto3" json:"attributes,omitempty"`           // Player.attributes, if the seat was given by a pool
+	Details       *wire.MatchPlayer      `protobuf:"bytes,90,opt,name=details,proto3" json:"details,omitempty"`                 // Player.details, likewise
+	MovedAt       uint64                 `protobuf:"varint,95,opt,name=moved_at,json=movedAt,proto3" json:"moved_at,omitempty"` // the offset of the last entry in which someone else changed the seat's type
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -266,6 +283,13 @@ func (x *Seat) GetDetails() *wire.MatchPlayer {
 	return nil
 }
 
+func (x *Seat) GetMovedAt() uint64 {
+	if x != nil {
+		return x.MovedAt
+	}
+	return 0
+}
+
 // Pass is an invite, or a place on the waitlist.
 type Pass struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -339,7 +363,7 @@ var File_actors_lobby_seating_lobby_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\n" +
-	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\x99\x04\n" +
+	" actors/lobby/seating/lobby.proto\x12\fmuster.lobby\x1a#actors/lobby/seating/messages.proto\x1a$actors/lobby/seating/lifecycle.proto\x1a\x19clients/wire/muster.proto\"\xdc\x04\n" +
 	"\x04Head\x12(\n" +
 	"\x06status\x18\x01 \x01(\v2\x10.muster.v1.LobbyR\x06status\x12\x18\n" +
 	"\anumbers\x18\x02 \x01(\x04R\anumbers\x12\x16\n" +
@@ -355,7 +379,9 @@ const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\bbackfill\x18U \x01(\v2\x16.muster.lobby.BackfillR\bbackfill\x12.\n" +
 	"\x05rules\x18Z \x01(\v2\x18.muster.lobby.MatchRulesR\x05rules\x12@\n" +
 	"\rsubscriptions\x18[ \x03(\v2\x1a.muster.lobby.SubscriptionR\rsubscriptions\x12\x18\n" +
-	"\arunning\x18\\ \x01(\bR\arunning\"\xe9\x01\n" +
+	"\arunning\x18\\ \x01(\bR\arunning\x12\x16\n" +
+	"\x06custom\x18_ \x01(\bR\x06custom\x12)\n" +
+	"\x10backend_settings\x18` \x03(\tR\x0fbackendSettings\"\x84\x02\n" +
 	"\x04Seat\x12%\n" +
 	"\x05shown\x18\x01 \x01(\v2\x0f.muster.v1.SeatR\x05shown\x12\x12\n" +
 	"\x04self\x18\x14 \x01(\tR\x04self\x12\x12\n" +
@@ -364,7 +390,8 @@ const file_actors_lobby_seating_lobby_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18U \x01(\tR\n" +
 	"attributes\x120\n" +
-	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\"b\n" +
+	"\adetails\x18Z \x01(\v2\x16.muster.v1.MatchPlayerR\adetails\x12\x19\n" +
+	"\bmoved_at\x18_ \x01(\x04R\amovedAt\"b\n" +
 	"\x04Pass\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x14\n" +
 	"\x05until\x18\x02 \x01(\x03R\x05until\x12\x16\n" +

@@ -662,11 +662,12 @@ type GroupReservation struct {
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	Among         uint32                 `protobuf:"varint,2,opt,name=among,proto3" json:"among,omitempty"` // the number of pending seats that share this number and are decided together
 	Granted       bool                   `protobuf:"varint,3,opt,name=granted,proto3" json:"granted,omitempty"`
-	First         bool                   `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`      // the lobby was created with these seats
-	Creator       bool                   `protobuf:"varint,5,opt,name=creator,proto3" json:"creator,omitempty"`  // this user created it
-	Party         string                 `protobuf:"bytes,6,opt,name=party,proto3" json:"party,omitempty"`       // the party to notify when the seats are taken
-	Reserved      *wire.Seat             `protobuf:"bytes,7,opt,name=reserved,proto3" json:"reserved,omitempty"` // the reserved seat to restore after a rejection
-	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`      // in a party: the grace period never ends while the user has a seat elsewhere
+	First         bool                   `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`                                      // the lobby was created with these seats
+	Creator       bool                   `protobuf:"varint,5,opt,name=creator,proto3" json:"creator,omitempty"`                                  // this user created it
+	Party         string                 `protobuf:"bytes,6,opt,name=party,proto3" json:"party,omitempty"`                                       // the party to notify when the seats are taken
+	Reserved      *wire.Seat             `protobuf:"bytes,7,opt,name=reserved,proto3" json:"reserved,omitempty"`                                 // the reserved seat to restore after a rejection
+	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`                                      // in a party: the grace period never ends while the user has a seat elsewhere
+	NeedsBackfill bool                   `protobuf:"varint,9,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"` // a running game must have backfill left when the seat is granted
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -753,6 +754,13 @@ func (x *GroupReservation) GetReserved() *wire.Seat {
 func (x *GroupReservation) GetPlays() bool {
 	if x != nil {
 		return x.Plays
+	}
+	return false
+}
+
+func (x *GroupReservation) GetNeedsBackfill() bool {
+	if x != nil {
+		return x.NeedsBackfill
 	}
 	return false
 }
@@ -1649,7 +1657,7 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"attributes\x18\x04 \x01(\tR\n" +
 	"attributes\x12\x12\n" +
 	"\x04size\x18\x05 \x01(\rR\x04size\x12\x16\n" +
-	"\x06played\x18\x06 \x01(\bR\x06played\"\xe3\x01\n" +
+	"\x06played\x18\x06 \x01(\bR\x06played\"\x8a\x02\n" +
 	"\x10GroupReservation\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05among\x18\x02 \x01(\rR\x05among\x12\x18\n" +
@@ -1658,7 +1666,8 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\acreator\x18\x05 \x01(\bR\acreator\x12\x14\n" +
 	"\x05party\x18\x06 \x01(\tR\x05party\x12+\n" +
 	"\breserved\x18\a \x01(\v2\x0f.muster.v1.SeatR\breserved\x12\x14\n" +
-	"\x05plays\x18\b \x01(\bR\x05plays\"\xc8\x01\n" +
+	"\x05plays\x18\b \x01(\bR\x05plays\x12%\n" +
+	"\x0eneeds_backfill\x18\t \x01(\bR\rneedsBackfill\"\xc8\x01\n" +
 	"\x05Match\x12+\n" +
 	"\x05shown\x18\x01 \x01(\v2\x15.muster.v1.LobbyMatchR\x05shown\x12.\n" +
 	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\x122\n" +

@@ -1862,6 +1862,10 @@ namespace Muster {
 		public ulong WentAt;
 		/// <summary>Details of the match, if matchmaking created the lobby.</summary>
 		public LobbyMatch Match;
+		/// <summary>Why the game is not starting: `reopen` (the room is closed), `players` (too few), `joins` (users with reserved seats have not joined), `owner` or `backend` (who must send `lobby.start`), `ready` (too few players are ready), `retry` (after a cancellation or a failed launch, a player must send `lobby.ready` again) or `server` (the game server has not attached). Absent in the phases `countdown` and `in_game`.</summary>
+		public string WaitingFor = "";
+		/// <summary>If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`.</summary>
+		public uint Missing;
 
 		public static LobbyStatus FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyStatus {
 			Seats = Codec.List(json["seats"], v => Muster.Seat.FromJson(v)),
@@ -1880,6 +1884,8 @@ namespace Muster {
 			Went = Codec.String(json["went"]),
 			WentAt = Codec.Uint64(json["went_at"]),
 			Match = Muster.LobbyMatch.FromJson(json["match"]),
+			WaitingFor = Codec.String(json["waiting_for"]),
+			Missing = Codec.Uint32(json["missing"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1899,6 +1905,8 @@ namespace Muster {
 			Codec.Put(json, "went", Went);
 			Codec.Put(json, "went_at", WentAt);
 			Codec.Put(json, "match", Match);
+			Codec.Put(json, "waiting_for", WaitingFor);
+			Codec.Put(json, "missing", Missing);
 			return json;
 		}
 	}
@@ -2498,7 +2506,7 @@ namespace Muster {
 		public string Type = "";
 		/// <summary>The client's game build. If the lobby requires a different build, the request fails with `WRONG_BUILD`.</summary>
 		public string Build = "";
-		/// <summary>If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`.</summary>
+		/// <summary>If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`. During a game, the user waits for backfill or for the end of the game.</summary>
 		public bool Wait;
 		/// <summary>For a lobby, the user's member data.</summary>
 		public MemberData Data;
@@ -2728,6 +2736,8 @@ namespace Muster {
 		public JsonValue Public = JsonValue.Null;
 		/// <summary>True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby.</summary>
 		public bool Unattended;
+		/// <summary>True if the lobby differs from its kind in a locked setting that your backend did not set, because the lobby is older than the lock. Quick join skips such a lobby.</summary>
+		public bool Custom;
 
 		public static ListedLobby FromJson(JsonValue json) => !Codec.Has(json) ? null : new ListedLobby {
 			Room = Codec.String(json["room"]),
@@ -2743,6 +2753,7 @@ namespace Muster {
 			Build = Codec.String(json["build"]),
 			Public = json["public"],
 			Unattended = Codec.Bool(json["unattended"]),
+			Custom = Codec.Bool(json["custom"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2759,6 +2770,7 @@ namespace Muster {
 			Codec.Put(json, "build", Build);
 			Codec.Put(json, "public", Public);
 			Codec.Put(json, "unattended", Unattended);
+			Codec.Put(json, "custom", Custom);
 			return json;
 		}
 	}
@@ -2884,6 +2896,8 @@ namespace Muster {
 		public string ClientId = "";
 		/// <summary>True if the user is ready to play.</summary>
 		public bool Ready;
+		/// <summary>The `head` of the lobby state that the user saw. If set, getting ready fails with `CONFLICT` if someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set it for you.</summary>
+		public ulong Seen;
 
 		internal override string Method => "lobby.ready";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -2892,12 +2906,14 @@ namespace Muster {
 			Room = Codec.String(json["room"]),
 			ClientId = Codec.String(json["client_id"]),
 			Ready = Codec.Bool(json["ready"]),
+			Seen = Codec.Uint64(json["seen"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "room", Room);
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "ready", Ready);
+			Codec.Put(json, "seen", Seen);
 			return json;
 		}
 	}
@@ -2912,6 +2928,8 @@ namespace Muster {
 		public ulong Term;
 		/// <summary>If true, cancel the start instead: the lobby returns from `ready`, `countdown` or `allocating` to `open`.</summary>
 		public bool Cancel;
+		/// <summary>Like `seen` in `lobby.ready`, because starting also marks the user as ready.</summary>
+		public ulong Seen;
 
 		internal override string Method => "lobby.start";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -2921,6 +2939,7 @@ namespace Muster {
 			ClientId = Codec.String(json["client_id"]),
 			Term = Codec.Uint64(json["term"]),
 			Cancel = Codec.Bool(json["cancel"]),
+			Seen = Codec.Uint64(json["seen"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2928,6 +2947,7 @@ namespace Muster {
 			Codec.Put(json, "client_id", ClientId);
 			Codec.Put(json, "term", Term);
 			Codec.Put(json, "cancel", Cancel);
+			Codec.Put(json, "seen", Seen);
 			return json;
 		}
 	}

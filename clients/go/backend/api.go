@@ -1506,7 +1506,7 @@ type FindLobbyRequest struct {
 	// If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's
 	// position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves
 	// a seat for 15 seconds and notifies them through their outbox. They must then join again with a new
-	// `client_id`.
+	// `client_id`. During a game, the user waits for backfill or for the end of the game.
 	Wait bool `json:"wait,omitzero"`
 }
 
@@ -1705,7 +1705,7 @@ type JoinRoomRequest struct {
 	// If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's
 	// position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves
 	// a seat for 15 seconds and notifies them through their outbox. They must then join again with a new
-	// `client_id`.
+	// `client_id`. During a game, the user waits for backfill or for the end of the game.
 	Wait bool `json:"wait,omitzero"`
 }
 
@@ -1768,6 +1768,9 @@ type ListedLobby struct {
 	Capacity int64 `json:"capacity"`
 	// When the lobby was created, in Unix milliseconds.
 	CreatedAt int64 `json:"created_at"`
+	// True if the lobby differs from its kind in a locked setting that your backend did not set, because the lobby
+	// is older than the lock. Quick join skips such a lobby.
+	Custom bool `json:"custom,omitzero"`
 	// The number of player seats that are available.
 	Free int64 `json:"free,omitzero"`
 	// True if the lobby is locked or closed.
@@ -1812,6 +1815,8 @@ type Lobby struct {
 	Launch string `json:"launch,omitzero"`
 	// Details of the match, if matchmaking created the lobby.
 	Match *LobbyMatch `json:"match,omitzero"`
+	// If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`.
+	Missing int64 `json:"missing,omitzero"`
 	// Why the owner last changed: `created`, `left`, `disconnected` or `given`.
 	OwnerCause string `json:"owner_cause,omitzero"`
 	// The current phase: `open`, `ready` (the ready check is running), `countdown`, `allocating` or `in_game`.
@@ -1822,6 +1827,11 @@ type Lobby struct {
 	Term int64 `json:"term,omitzero"`
 	// When the phase `ready`, `countdown` or `allocating` ends, in Unix milliseconds.
 	Until int64 `json:"until,omitzero"`
+	// Why the game is not starting: `reopen` (the room is closed), `players` (too few), `joins` (users with
+	// reserved seats have not joined), `owner` or `backend` (who must send `lobby.start`), `ready` (too few
+	// players are ready), `retry` (after a cancellation or a failed launch, a player must send `lobby.ready`
+	// again) or `server` (the game server has not attached). Absent in the phases `countdown` and `in_game`.
+	WaitingFor string `json:"waiting_for,omitzero"`
 	// For a party, the lobby that it joined most recently. The party's members have seats there and enter it with
 	// `room.join`.
 	Went string `json:"went,omitzero"`
@@ -1917,6 +1927,9 @@ type LobbyReadyRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// True if the user is ready to play.
 	Ready bool `json:"ready,omitzero"`
+	// The `head` of the lobby state that the user saw. If set, getting ready fails with `CONFLICT` if someone else
+	// has since changed the lobby's rules or public document, or the user's team. The client SDKs set it for you.
+	Seen int64 `json:"seen,omitzero"`
 }
 
 // LobbyServerRequest holds the parameters of LobbyServer.
@@ -2016,6 +2029,8 @@ type LobbyStartRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
 	// if a copy of it arrives late.
 	ClientID string `json:"client_id,omitzero"`
+	// Like `seen` in `lobby.ready`, because starting also marks the user as ready.
+	Seen int64 `json:"seen,omitzero"`
 	// If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
 	Term int64 `json:"term,omitzero"`
 }

@@ -1755,6 +1755,10 @@ export interface Lobby {
     went_at?: number;
     /** Details of the match, if matchmaking created the lobby. */
     match?: LobbyMatch;
+    /** Why the game is not starting: `reopen` (the room is closed), `players` (too few), `joins` (users with reserved seats have not joined), `owner` or `backend` (who must send `lobby.start`), `ready` (too few players are ready), `retry` (after a cancellation or a failed launch, a player must send `lobby.ready` again) or `server` (the game server has not attached). Absent in the phases `countdown` and `in_game`. */
+    waiting_for?: string;
+    /** If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`. */
+    missing?: number;
 }
 /** Seat is one user's place in a lobby. */
 export interface Seat {
@@ -1997,7 +2001,7 @@ export interface RoomJoin {
     type?: string;
     /** The client's game build. If the lobby requires a different build, the request fails with `WRONG_BUILD`. */
     build?: string;
-    /** If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`. */
+    /** If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`. During a game, the user waits for backfill or for the end of the game. */
     wait?: boolean;
     /** For a lobby, the user's member data. */
     data?: MemberData;
@@ -2103,6 +2107,8 @@ export interface ListedLobby {
     public?: unknown;
     /** True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby. */
     unattended?: boolean;
+    /** True if the lobby differs from its kind in a locked setting that your backend did not set, because the lobby is older than the lock. Quick join skips such a lobby. */
+    custom?: boolean;
 }
 /** FreeSeats counts the available seats of one type. */
 export interface FreeSeats {
@@ -2154,6 +2160,8 @@ export interface LobbyReady {
     client_id?: string;
     /** True if the user is ready to play. */
     ready?: boolean;
+    /** The `head` of the lobby state that the user saw. If set, getting ready fails with `CONFLICT` if someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set it for you. */
+    seen?: number;
 }
 /** LobbyStart starts a lobby's game and marks the owner as ready. The countdown begins if enough players are ready; otherwise the ready check begins. Only the owner can start the game. */
 export interface LobbyStart {
@@ -2165,6 +2173,8 @@ export interface LobbyStart {
     term?: number;
     /** If true, cancel the start instead: the lobby returns from `ready`, `countdown` or `allocating` to `open`. */
     cancel?: boolean;
+    /** Like `seen` in `lobby.ready`, because starting also marks the user as ready. */
+    seen?: number;
 }
 /** LobbyOwner transfers the ownership of a lobby, or names the owner's successors. Only the owner can do this. */
 export interface LobbyOwner {

@@ -2050,6 +2050,9 @@ components:
         created_at:
           description: When the lobby was created, in Unix milliseconds.
           type: integer
+        custom:
+          description: True if the lobby differs from its kind in a locked setting that your backend did not set, because the lobby is older than the lock. Quick join skips such a lobby.
+          type: boolean
         free:
           description: The number of player seats that are available.
           type: integer
@@ -2113,6 +2116,9 @@ components:
         match:
           $ref: "#/components/schemas/muster.v1.LobbyMatch"
           description: Details of the match, if matchmaking created the lobby.
+        missing:
+          description: If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`.
+          type: integer
         owner_cause:
           description: "Why the owner last changed: `created`, `left`, `disconnected` or `given`."
           type: string
@@ -2130,6 +2136,9 @@ components:
         until:
           description: When the phase `ready`, `countdown` or `allocating` ends, in Unix milliseconds.
           type: integer
+        waiting_for:
+          description: "Why the game is not starting: `reopen` (the room is closed), `players` (too few), `joins` (users with reserved seats have not joined), `owner` or `backend` (who must send `lobby.start`), `ready` (too few players are ready), `retry` (after a cancellation or a failed launch, a player must send `lobby.ready` again) or `server` (the game server has not attached). Absent in the phases `countdown` and `in_game`."
+          type: string
         went:
           description: For a party, the lobby that it joined most recently. The party's members have seats there and enter it with `room.join`.
           type: string
@@ -4163,7 +4172,7 @@ paths:
                   description: For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user who already has a seat, a reservation or an invite with a type keeps that type.
                   type: string
                 wait:
-                  description: If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`.
+                  description: If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`. During a game, the user waits for backfill or for the end of the game.
                   type: boolean
               type: object
         required: true
@@ -4404,6 +4413,9 @@ paths:
                 ready:
                   description: True if the user is ready to play.
                   type: boolean
+                seen:
+                  description: The `head` of the lobby state that the user saw. If set, getting ready fails with `CONFLICT` if someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set it for you.
+                  type: integer
               type: object
         required: true
       responses:
@@ -4558,6 +4570,9 @@ paths:
                 client_id:
                   description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
                   type: string
+                seen:
+                  description: Like `seen` in `lobby.ready`, because starting also marks the user as ready.
+                  type: integer
                 term:
                   description: If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`.
                   type: integer
@@ -6849,7 +6864,7 @@ paths:
                   description: For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user who already has a seat, a reservation or an invite with a type keeps that type.
                   type: string
                 wait:
-                  description: If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`.
+                  description: If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`. During a game, the user waits for backfill or for the end of the game.
                   type: boolean
               type: object
       responses:

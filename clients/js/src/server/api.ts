@@ -1281,7 +1281,7 @@ export interface FindLobbyRequest {
    * If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's
    * position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves
    * a seat for 15 seconds and notifies them through their outbox. They must then join again with a new
-   * `client_id`.
+   * `client_id`. During a game, the user waits for backfill or for the end of the game.
    */
   wait?: boolean;
 }
@@ -1518,7 +1518,7 @@ export interface JoinRoomRequest {
    * If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's
    * position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves
    * a seat for 15 seconds and notifies them through their outbox. They must then join again with a new
-   * `client_id`.
+   * `client_id`. During a game, the user waits for backfill or for the end of the game.
    */
   wait?: boolean;
 }
@@ -1586,6 +1586,11 @@ export interface ListedLobby {
   capacity: number;
   /** When the lobby was created, in Unix milliseconds. */
   created_at: number;
+  /**
+   * True if the lobby differs from its kind in a locked setting that your backend did not set, because the lobby
+   * is older than the lock. Quick join skips such a lobby.
+   */
+  custom?: boolean;
   /** The number of player seats that are available. */
   free?: number;
   /** True if the lobby is locked or closed. */
@@ -1638,6 +1643,8 @@ export interface Lobby {
   launch?: string;
   /** Details of the match, if matchmaking created the lobby. */
   match?: LobbyMatch;
+  /** If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`. */
+  missing?: number;
   /** Why the owner last changed: `created`, `left`, `disconnected` or `given`. */
   owner_cause?: string;
   /** The current phase: `open`, `ready` (the ready check is running), `countdown`, `allocating` or `in_game`. */
@@ -1648,6 +1655,13 @@ export interface Lobby {
   term?: number;
   /** When the phase `ready`, `countdown` or `allocating` ends, in Unix milliseconds. */
   until?: number;
+  /**
+   * Why the game is not starting: `reopen` (the room is closed), `players` (too few), `joins` (users with
+   * reserved seats have not joined), `owner` or `backend` (who must send `lobby.start`), `ready` (too few
+   * players are ready), `retry` (after a cancellation or a failed launch, a player must send `lobby.ready`
+   * again) or `server` (the game server has not attached). Absent in the phases `countdown` and `in_game`.
+   */
+  waiting_for?: string;
   /**
    * For a party, the lobby that it joined most recently. The party's members have seats there and enter it with
    * `room.join`.
@@ -1759,6 +1773,11 @@ export interface LobbyReadyRequest {
   client_id?: string;
   /** True if the user is ready to play. */
   ready?: boolean;
+  /**
+   * The `head` of the lobby state that the user saw. If set, getting ready fails with `CONFLICT` if someone else
+   * has since changed the lobby's rules or public document, or the user's team. The client SDKs set it for you.
+   */
+  seen?: number;
 }
 
 /** LobbyServerRequest holds the parameters of LobbyServer. */
@@ -1894,6 +1913,8 @@ export interface LobbyStartRequest {
    * if a copy of it arrives late.
    */
   client_id?: string;
+  /** Like `seen` in `lobby.ready`, because starting also marks the user as ready. */
+  seen?: number;
   /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
   term?: number;
 }
