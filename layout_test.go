@@ -156,7 +156,8 @@ var rules = map[string]rule{
 	},
 	"edge/request": {
 		module: []string{
-			"actors/directory/query", "actors/link", "actors/presence", "clients/wire", "edge/publish", "node/config",
+			"actors/chat/locks", "actors/directory/query", "actors/link", "actors/presence", "clients/wire",
+			"edge/publish", "node/config",
 		},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"muster/actors/chat/locks"
 	"muster/actors/conversations"
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/conversationshost"
@@ -43,6 +44,8 @@ type Config struct {
 
 	// RoomDefaults are the settings of new persistent rooms, by kind.
 	RoomDefaults map[string]*wire.RoomSettings
+	// RoomLocks are the settings that clients cannot choose, by kind.
+	RoomLocks locks.Kinds
 	// Quotas bound what clients can create.
 	Quotas conversations.Quotas
 	// RoomEvents are the kinds of persistent rooms whose entries are events; "*" selects all.
@@ -104,7 +107,8 @@ func New(cfg Config) (_ *Node, err error) {
 		Room: cfg.Room, Channels: cfg.Channels, Webhooks: cfg.ChannelWebhooks, Active: &stats.Rooms}
 	quotas := cfg.Quotas.WithDefaults()
 	chatConfig := &chathost.Config{
-		Defaults: cfg.RoomDefaults, Events: cfg.RoomEvents, Push: cfg.Push, NamedUsers: quotas.NamedUsers}
+		Defaults: cfg.RoomDefaults, Locks: cfg.RoomLocks, Events: cfg.RoomEvents, Push: cfg.Push,
+		NamedUsers: quotas.NamedUsers}
 	lobbyConfig := &lobbyhost.Config{Launch: cfg.Launch, Stats: &stats.LobbyStats}
 	matchConfig := &matchhost.Config{Pools: cfg.Pools, HasEvents: chatConfig.HasEvents, Stats: &stats.TicketStats,
 		GroupViolations: &stats.Lobbies[lobby.BrokenGroup]}
@@ -117,7 +121,7 @@ func New(cfg Config) (_ *Node, err error) {
 		rooms := occupancyhost.New(s, roomConfig, users)
 		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms,
 			Chat:      chathost.New(s, chatConfig, rooms),
-			Directory: directoryhost.New(s, cfg.RoomDefaults, &stats.ListStats)})
+			Directory: directoryhost.New(s, cfg.RoomDefaults, cfg.RoomLocks, &stats.ListStats)})
 		conversationshost.Register(s, quotas, users, rooms)
 		notifyhost.Register(s, users, cfg.Push, n.pushReady)
 		matchhost.Register(s, matchConfig, users)

@@ -34,11 +34,11 @@ func (c *Config) Check() error {
 			return fmt.Errorf("%s: %q is not an address; use host:port, such as 127.0.0.1:8000", a.name, a.addr)
 		}
 	}
-	kinds, err := request.RoomDefaults(c.RoomDefaults)
+	kinds, err := request.RoomDefaults(c.roomDefaults())
 	if err != nil {
 		return err
 	}
-	if _, err := match.Pools(c.Pools, kinds); err != nil {
+	if _, err := match.Pools(c.pools(), kinds); err != nil {
 		return err
 	}
 	if err := c.checkCluster(); err != nil {

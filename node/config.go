@@ -48,7 +48,7 @@ type Config struct {
 	Issuer       string   `name:"issuer" topic:"auth" default:"" help:"Required value of the iss claim in client tokens."`
 	Audience     string   `name:"audience" topic:"auth" default:"" help:"Required value of the aud claim in client tokens."`
 	ClientRooms  bool     `name:"client-rooms" topic:"auth" default:"false" help:"Let tokens without a caps claim create persistent rooms and write to them. Otherwise a token must list methods such as send and room.create in caps. On by default with --dev."`
-	RoomDefaults []string `name:"room-defaults" topic:"rooms" default:"" help:"Default settings for new persistent rooms, by room kind, such as support:history=since_join. The kind * means all kinds: *:keep_ms=forever keeps all history. Durations and sizes take units, such as 30d or 5GiB."`
+	RoomDefaults []string `name:"room-defaults" topic:"rooms" default:"" help:"Default settings for new persistent rooms, by room kind, such as support:history=since_join. The kind * means all kinds: *:keep_ms=forever keeps all history. Durations and sizes take units, such as 30d or 5GiB. game:lock=all stops clients from choosing or changing the settings of a kind."`
 	Pools        []string `name:"pools" topic:"rooms" default:"" help:"Matchmaking rules, by pool, such as duel:max=2."`
 	Origin       []string `name:"origin" topic:"network" default:"" help:"Origins that browsers may connect from (CORS), such as https://app.example. A host name may contain the wildcard *."`
 

@@ -48,6 +48,14 @@ func (c *Config) roomDefaults() []string {
 	return c.RoomDefaults
 }
 
+// pools returns that setting. With Config.Dev, it also has the pool of the demo game.
+func (c *Config) pools() []string {
+	if c.Dev {
+		return slices.Concat(demo.Pools(c.LaunchHook != ""), c.Pools)
+	}
+	return c.Pools
+}
+
 const anyPort = "127.0.0.1:0"
 
 // TryOut sets what Config.Dev means for settings that nobody has given, and names them.

@@ -248,7 +248,10 @@ func (n *Node) startCore() error {
 	if cfg.RoomDefaults, err = request.RoomDefaults(n.cfg.roomDefaults()); err != nil {
 		return err
 	}
-	if cfg.Pools, err = match.Pools(n.cfg.Pools, cfg.RoomDefaults); err != nil {
+	if cfg.RoomLocks, err = request.RoomLocks(n.cfg.roomDefaults()); err != nil {
+		return err
+	}
+	if cfg.Pools, err = match.Pools(n.cfg.pools(), cfg.RoomDefaults); err != nil {
 		return err
 	}
 	if n.audience != nil {

@@ -33,6 +33,7 @@
 //	members.go                  how membership changes
 //	join.go, moderate.go        the commands that change it
 //	settings.go, document/      settings and the document
+//	locks/                      the settings that clients cannot choose
 //	read.go, push.go, unread/   read positions and push rounds
 //	receipts.go, receipts/      delivery and read receipts
 //	direct.go                   direct rooms and blocks

@@ -109,15 +109,18 @@ func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	return change
 }
 
-// checkClientSettings rejects a client's change, which may be nil, if the defaults of the room's kind do not allow it.
-// The room's current values are always allowed, so a client can send back the settings that it received.
+// checkClientSettings rejects a client's change, which may be nil, if the locks or defaults of the room's kind forbid
+// it. The room's current values are always allowed, so a client can send back the settings that it received.
 func checkClientSettings(s *Step, change *wire.RoomSettings) kernel.Reply {
 	now, kind, name := s.room.settings, s.Env.Defaults, ""
 	if !s.room.Exists() {
 		now = kind
 	}
-	switch {
+	switch locked := s.Env.Locked.Changed(change, now); {
 	case isApplication(s):
+	case len(locked) > 0:
+		return kernel.Reject(core.Denied, "settings.%s: locked for this kind of room; only the backend can set it",
+			locked[0])
 	case raises(change.GetKeepMs(), now.GetKeepMs(), kind.GetKeepMs(), uint64(limits.KeepFor.Milliseconds())):
 		name = "keep_ms"
 	case raises(change.GetKeepBytes(), now.GetKeepBytes(), kind.GetKeepBytes(), limits.KeepBytes):

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/chat/locks"
 	"muster/actors/chat/receipts"
 	"muster/actors/chat/schema"
 	"muster/actors/core"
@@ -20,6 +21,7 @@ type Env struct {
 	Viewers   *receipts.Viewers  // who may see the caller's receipts; nil if unknown
 	Pages     int                // the number of rooms whose history pages share one reply
 	Defaults  *wire.RoomSettings // the default settings for the room's kind
+	Locked    locks.Set          // the settings of that kind that clients cannot choose
 	Push      bool               // push notifications are enabled
 
 	NamedUsers       int    // the limit of Member.Named; 0 for none

@@ -72,7 +72,7 @@ func (d *Directory) Pick(now time.Time, s *Seeker) (room string, _ Refusal) {
 // fits reports that a lobby would give the seeker a seat, after those that are promised.
 func (s *Seeker) fits(e *entry) bool {
 	return e.left(s.Join.Type) > 0 && !e.Ask && !e.Unattended && (e.Build == "" || e.Build == s.Join.Build) &&
-		!slices.Contains(s.Refused, e.Room)
+		!e.Custom && !slices.Contains(s.Refused, e.Room)
 }
 
 // left is how many seats of a type are neither taken nor promised; "" is any of a player.

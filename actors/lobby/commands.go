@@ -102,7 +102,9 @@ func (s *step) handleSeat(m *wire.LobbySeat) kernel.Reply {
 		}
 		wants = append(wants, want)
 	}
-	return s.withSeatData(m.Data, func() kernel.Reply { return s.annotateFull(seats.MoveSeats(wants)) })
+	r := s.withSeatData(m.Data, func() kernel.Reply { return s.annotateFull(seats.MoveSeats(wants)) })
+	seats.RecordMoves(s.caller(), s.room.Head().Offset+1)
+	return r
 }
 
 // finishLifecycleCommand turns the result of a command that can change the phase into its reply.
@@ -115,12 +117,18 @@ func (s *step) finishLifecycleCommand(result kernel.Reply) kernel.Reply {
 }
 
 func (s *step) handleReady(m *wire.LobbyReady) kernel.Reply {
+	if r := s.seats().CheckSeen(s.caller(), m.Seen); m.Ready && !r.OK() {
+		return r
+	}
 	return s.finishLifecycleCommand(s.seats().SetReady(s.caller(), m.Ready))
 }
 
 func (s *step) handleStart(m *wire.LobbyStart) kernel.Reply {
 	if m.Cancel {
 		return s.finishLifecycleCommand(s.seats().Cancel())
+	}
+	if r := s.seats().CheckSeen(s.caller(), m.Seen); !r.OK() {
+		return r
 	}
 	return s.finishLifecycleCommand(s.seats().Start(s.caller()))
 }

@@ -13,7 +13,7 @@
 //	room.go      the actor, and what the shard asks it between steps
 //	step.go      one input, from start to finish
 //	members.go   the hooks that keep seats and members in agreement
-//	settings.go  the hooks for room.set
+//	settings.go  the hooks for room.set, and whether the lobby obeys its kind's locks
 //	commands.go  the lobby.* commands for seats and phases
 //	invites.go   reservations, invites and their notices
 //	listing.go   how a lobby is found: the list, joinable members and quick-join

@@ -95,6 +95,7 @@ func (s *step) requestGroupSeats(wants []seating.Want) kernel.Reply {
 	}
 	join, create := in.Command.GetRoomJoin(), in.Command.GetRoomCreate()
 	request := &seating.GroupReservation{First: s.room.Head().Offset == 0, Party: join.GetParty()}
+	request.NeedsBackfill = join != nil && !in.Backend
 	users, r := seats.RequestSeats(wants, request, in.User, join.GetSwitch() || create.GetSwitch())
 	s.room.rejections.Clear(users)
 	s.chat.Out.Wait = r.OK() && slices.ContainsFunc(wants, func(w seating.Want) bool { return seats.IsPending(w.User) })

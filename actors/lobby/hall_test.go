@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/actorstest"
+	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
@@ -28,7 +29,9 @@ type hall struct {
 	reasons  map[string]string // why each user lost their seat
 	launches []string          // the launches sent to the webhook
 	letters  []Notice
-	awake    bool // according to the shard's index
+	listing  *wire.ListedLobby
+	kind     chat.Env // the defaults and locks of its kind, if it has any
+	awake    bool     // according to the shard's index
 }
 
 // newHall returns a lobby that Ann has created and the others have joined. All are connected.
@@ -56,12 +59,18 @@ func (h *hall) step(in *kernel.Input) kernel.Output {
 	}
 	env := kernel.EnvOf[Env](in)
 	in.Env, env.World = env, h.around
+	if h.kind.Defaults != nil {
+		env.Env = h.kind
+	}
 	out := h.take(h.room.Step(h.now, in, h.rows))
 	for _, m := range effects(out).Entries {
 		h.hear(m)
 	}
 	if effects(out).Launch != nil {
 		h.launches = append(h.launches, effects(out).Launch.Lobby.Launch)
+	}
+	if l := effects(out).Listing; l != nil {
+		h.listing = l.Row
 	}
 	if effects(out).Awake != nil {
 		h.awake = *effects(out).Awake

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
+	"muster/actors/chat/locks"
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/directory/query"
@@ -34,7 +35,7 @@ type projection struct {
 // Listing is a change of a lobby's row in the lobby list.
 type Listing struct {
 	Row    *wire.ListedLobby // nil if the lobby is no longer listed
-	Seated []string          // users whose seats the row counts, possibly for the first time
+	Seated []string          // users for whom quick-join can stop holding a seat: they have one, or were rejected
 }
 
 // maxJoinable is the largest capacity at which presence shows a lobby as joinable, because every member is notified
@@ -65,7 +66,7 @@ func (s *step) project() (p projection) {
 		p.vacancy, p.pool = s.seats().Vacancy()
 	}
 	listed, joinable := settings.Lobby.GetListed(), settings.Lobby.GetJoinable()
-	if p.code = s.requestedCode(); !s.room.Exists() || !listed && !joinable {
+	if p.code = s.requestedCode(); !s.room.Exists() || !listed && !joinable || s.seats().AwaitsFounders() {
 		return p
 	}
 	row := s.seats().Listing()
@@ -98,8 +99,13 @@ func (s *step) publishProjection(before projection) {
 		return
 	}
 	after := s.project()
-	if s.room.projection = &after; !proto.Equal(before.listing, after.listing) {
-		s.effects.Listing = &Listing{Row: after.listing, Seated: seatedUsers(s.chat.Effects.Entries)}
+	var abandoned []string
+	if after.listing != nil {
+		abandoned = s.seats().Abandons
+	}
+	if s.room.projection = &after; !proto.Equal(before.listing, after.listing) || len(abandoned) > 0 {
+		decided := append(seatedUsers(s.chat.Effects.Entries), abandoned...)
+		s.effects.Listing = &Listing{Row: after.listing, Seated: decided}
 	}
 	if before.code != after.code && before.code != "" {
 		s.sendToCode(before.code, false)
@@ -122,7 +128,7 @@ func (s *step) publishProjection(before projection) {
 func seatedUsers(entries []*wire.RoomMessage) (users []string) {
 	for _, m := range entries {
 		for _, c := range m.Members {
-			if c.Seat != nil {
+			if c.Seat != nil && c.Seat.State != seating.Pending {
 				users = append(users, c.User)
 			}
 		}
@@ -186,17 +192,19 @@ func (s *step) discardUnusedLobby() {
 func (s *step) matchesSearch(m *wire.QuickJoin) bool {
 	q, err := query.ParseQuick(m)
 	row := s.lastProjection().listing
-	return err == nil && row != nil && !row.Ask && !row.Unattended && q.Matches(query.NewLobby(row))
+	return err == nil && row != nil && !row.Ask && !row.Unattended && !row.Custom && q.Matches(query.NewLobby(row))
 }
 
 // NewQuickCreate returns the input that creates the lobby of a quick-join. It has no owner until a user joins.
-func NewQuickCreate(room string, m *wire.QuickJoin, backend bool, defaults *wire.RoomSettings) *kernel.Input {
+func NewQuickCreate(
+	room string, m *wire.QuickJoin, backend bool, defaults *wire.RoomSettings, locked locks.Set,
+) *kernel.Input {
 	create := m.Making(room)
 	if settings := create.Settings.Lobby; settings.Owner == "" && defaults.GetLobby().GetOwner() == "" {
 		settings.Owner = "oldest" // otherwise no member would ever become the owner
 	}
 	return &kernel.Input{
-		Caller: kernel.Caller{Backend: backend}, Env: &Env{Env: chat.Env{Defaults: defaults}},
+		Caller: kernel.Caller{Backend: backend}, Env: &Env{Env: chat.Env{Defaults: defaults, Locked: locked}},
 		Command: &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: create}},
 	}
 }

@@ -76,6 +76,7 @@ func (s *step) seatFounders(m *wire.RoomCreate, wants []seating.Want) kernel.Rep
 		return r
 	}
 	s.count(Created)
+	s.trackOverrides(m.Settings)
 	return s.withSeatData(m.Data, func() kernel.Reply { return s.takeSeats(wants) })
 }
 
@@ -89,7 +90,13 @@ func (s *step) seatCaller(m *wire.RoomJoin) kernel.Reply {
 	if r = s.chat.CheckAdmission([]string{user}); !r.OK() {
 		return r
 	}
-	switch r = s.withSeatData(m.Data, func() kernel.Reply { return s.takeSeats([]seating.Want{want}) }); {
+	take := func() kernel.Reply {
+		if !backend && !seats.CheckBackfill(want).OK() { // ChooseSeat has passed the user because they wait
+			return s.annotateFull(seats.RejectUntilBackfill(want))
+		}
+		return s.takeSeats([]seating.Want{want})
+	}
+	switch r = s.withSeatData(m.Data, take); {
 	case r.Code != core.Full:
 	case !m.Wait:
 		s.effects.FullForAll = !backend && !seats.Expects(user) && s.room.Settings().Join != "friends"

@@ -1,6 +1,8 @@
 package lobby
 
 import (
+	"slices"
+
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -85,6 +87,8 @@ func (s *step) advanceLaunch() {
 		in := s.chat.In
 		s.chat.In = &kernel.Input{Caller: kernel.Caller{Backend: true}}
 		s.effects.Launch, s.chat.In = s.chat.Snapshot(), in
+		lobby := s.effects.Launch.Lobby // the server must not expect a player who may never get the seat
+		lobby.Seats = slices.DeleteFunc(lobby.Seats, func(seat *wire.Seat) bool { return seats.IsTentative(seat.User) })
 	}
 	change := seats.LaunchChange()
 	if change.Ended != "" {

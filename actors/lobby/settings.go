@@ -3,6 +3,7 @@ package lobby
 import (
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/chat/locks"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -32,6 +33,7 @@ func checkGroup(change, current *wire.LobbySettings) kernel.Reply {
 // SettingsChanged implements chat.Extension. It resets the ready flags, unless the change only affects who can join.
 // Closing the lobby resets them too, so that no game starts afterwards.
 func (s *step) SettingsChanged(m *wire.RoomSet) {
+	s.trackOverrides(m.Settings)
 	rules := &wire.LobbySettings{}
 	if change := m.Settings.GetLobby(); change != nil {
 		s.seats().ApplySettings()
@@ -39,6 +41,30 @@ func (s *step) SettingsChanged(m *wire.RoomSet) {
 	}
 	rules.Locked, rules.Listed, rules.Code, rules.Joinable = nil, nil, nil, nil
 	if proto.Size(rules) > 0 || m.Document.GetPublic() != "" || m.Settings.GetClosed() {
-		s.seats().ResetReady()
+		s.seats().ResetReady(s.caller(), s.room.Head().Ver)
 	}
+}
+
+// trackOverrides records the settings in which the backend's request makes the lobby differ from its kind. Locks do not
+// bind the backend, so such a difference does not make the lobby custom.
+func (s *step) trackOverrides(request *wire.RoomSettings) {
+	seats, given := s.seats(), locks.Given(request)
+	overridden := locks.Set(seats.BackendSettings())
+	if s.chat.In.Backend && !s.chat.GameServer {
+		overridden = overridden.Without(given).With(given.Differing(s.room.Settings(), s.env.Defaults))
+	} else { // a client that sends back a locked value has not chosen it
+		overridden = overridden.Without(given.Without(s.env.Locked))
+	}
+	seats.SetBackendSettings(overridden)
+	s.checkCustom()
+}
+
+// checkCustom records whether the lobby violates its kind's locks, which can be newer than the lobby. The result is
+// stored, so that a change of the configuration reaches the listing like any other change.
+func (s *step) checkCustom() {
+	var differing locks.Set
+	if settings := s.room.Settings(); settings.Lobby.GetListed() {
+		differing = s.env.Locked.Differing(settings, s.env.Defaults)
+	}
+	s.seats().SetCustom(len(differing.Without(s.seats().BackendSettings())) > 0)
 }

@@ -102,6 +102,7 @@ func (s *step) seats() *seating.Step {
 		seats := s.room.loadSeats(s.chat.Rows)
 		s.seatStep = &seating.Step{Lobby: seats, Now: s.chat.Now, Settings: settings, World: s.env.World}
 	}
+	s.seatStep.Closed = s.room.Settings().GetClosed()
 	return s.seatStep
 }
 
@@ -176,6 +177,7 @@ func (s *step) reconcile() (ended bool) {
 		return false
 	}
 	s.room.reconciled = true
+	s.checkCustom()
 	seats.Reconcile()
 	if seats.Expire(); !seats.Abandoned() {
 		return false

@@ -14,9 +14,11 @@ type (
 	Game      = wire.LobbyServer
 )
 
-// Ready sets whether this user is ready to play.
+// Ready sets whether this user is ready to play. Getting ready fails with CONFLICT if someone else has changed the
+// lobby's rules or the user's team, and State does not show that yet.
 func (l *Lobby) Ready(ctx context.Context, ready bool) error {
-	return errOf(l.c.userCommands().LobbyReady(ctx, &wire.LobbyReady{Room: l.id, Ready: ready}))
+	request := &wire.LobbyReady{Room: l.id, Ready: ready, Seen: l.State().GetHead()}
+	return errOf(l.c.userCommands().LobbyReady(ctx, request))
 }
 
 // Start begins the countdown, preceded by a ready check if too few players are ready. Only the owner can call it.
@@ -26,7 +28,8 @@ func (l *Lobby) Start(ctx context.Context) error { return l.start(ctx, false) }
 func (l *Lobby) Cancel(ctx context.Context) error { return l.start(ctx, true) }
 
 func (l *Lobby) start(ctx context.Context, cancel bool) error {
-	return errOf(l.c.userCommands().LobbyStart(ctx, &wire.LobbyStart{Room: l.id, Cancel: cancel, Term: l.term()}))
+	request := &wire.LobbyStart{Room: l.id, Cancel: cancel, Term: l.term(), Seen: l.State().GetHead()}
+	return errOf(l.c.userCommands().LobbyStart(ctx, request))
 }
 
 // SetOwner transfers ownership to user and sets the owner's successors. An empty user or list is left unchanged.

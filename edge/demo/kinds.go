@@ -1,17 +1,46 @@
 package demo
 
-// Kinds are the lobbies of the game and of the desk, in the words of the setting room-defaults.
+const puckTeams = `lobby.types=[{"type":"red","capacity":2},{"type":"blue","capacity":2}]`
+
+// Kinds are the lobbies of the game and of the desk, as entries of the setting room-defaults.
 var Kinds = []string{
-	`demo-puck:lobby.types=[{"type":"red","capacity":2},{"type":"blue","capacity":2}]`,
+	`demo-puck:` + puckTeams,
 	`demo-puck:lobby.code=true`,
 	`demo-puck:lobby.start=ready`,
 	`demo-puck:lobby.countdown_ms=3000`,
 	`demo-puck:lobby.empty_ms=1000`,
 	`demo-puck:lobby.group=demo-puck`,
+	`demo-puck:lock=all`,
+	`demo-puck:unlock=lobby.listed`, // quick join lists the lobbies that it creates
+
+	`demo-ranked:` + puckTeams,
+	`demo-ranked:lobby.spectators=0`,
+	`demo-ranked:lobby.start=ready`,
+	`demo-ranked:lobby.min_ready=2`,
+	`demo-ranked:lobby.countdown_ms=3000`,
+	`demo-ranked:lobby.empty_ms=1000`,
+	`demo-ranked:lobby.group=demo-puck`,
+	`demo-ranked:lock=all`,
 
 	`demo-case:lobby.types=[{"type":"customer","capacity":1},{"type":"agent","capacity":1}]`,
 	`demo-case:lobby.spectators=0`,
 	`demo-case:lobby.listed=true`,
 	`demo-case:lobby.grace_ms=120000`,
 	`demo-case:lobby.group=demo-case`,
+	`demo-case:lock=all`,
+}
+
+// Pools returns the game's ranked pool, as entries of the setting pools. Without a game server, a player must own the
+// match, because the owner's tab is the referee.
+func Pools(hasGameServer bool) []string {
+	rules := []string{
+		"demo-ranked:team=red",
+		"demo-ranked:team=blue",
+		"demo-ranked:near=rating:100..1000",
+		"demo-ranked:client=rating", // the demo has no backend that could put a rating in the token
+	}
+	if !hasGameServer {
+		rules = append(rules, "demo-ranked:owner=player")
+	}
+	return rules
 }

@@ -17,13 +17,19 @@ import (
 )
 
 // RoomDefaults parses the setting room-defaults. Each entry is kind:setting=value, where setting may be a path such as
-// lobby.capacity.
+// lobby.capacity. It validates the entries that lock settings, which RoomLocks returns.
 //
 // The kind wire.AnyKind stands for all kinds. In the result, its settings are already merged into those of the other
 // kinds, which take precedence. Look up a kind with wire.DefaultsOf.
 func RoomDefaults(list []string) (map[string]*wire.RoomSettings, error) {
+	if _, err := RoomLocks(list); err != nil {
+		return nil, err
+	}
 	kinds := map[string]*wire.RoomSettings{}
 	for _, entry := range list {
+		if isLockEntry(entry) {
+			continue
+		}
 		kind, settings, err := parseDefault(entry)
 		if err != nil {
 			return nil, fmt.Errorf("room-defaults: %q: %w", entry, err)
@@ -61,14 +67,24 @@ func inheritDefaults(kinds map[string]*wire.RoomSettings) {
 	}
 }
 
-// parseDefault parses one entry of room-defaults.
-func parseDefault(entry string) (kind string, settings *wire.RoomSettings, err error) {
+// splitDefault splits an entry of room-defaults into its parts, which it returns even with an error.
+func splitDefault(entry string) (kind, name, value string, err error) {
 	kind, pair, _ := strings.Cut(entry, ":")
-	name, value, _ := strings.Cut(pair, "=")
+	name, value, _ = strings.Cut(pair, "=")
 	kind, name, value = strings.TrimSpace(kind), strings.TrimSpace(name), strings.TrimSpace(value)
 	if kind != wire.AnyKind && !wire.ValidRoom(kind+":x") || value == "" {
-		return "", nil, errors.New("must be kind:setting=value, such as team:join=everyone or *:keep_ms=30d")
+		err = errors.New("must be kind:setting=value, such as team:join=everyone or *:keep_ms=30d")
 	}
+	return kind, name, value, err
+}
+
+// parseDefault parses one entry of room-defaults.
+func parseDefault(entry string) (kind string, settings *wire.RoomSettings, err error) {
+	kind, name, value, err := splitDefault(entry)
+	if err != nil {
+		return "", nil, err
+	}
+	pair := name + "=" + value
 	field, err := settingField(name)
 	if err != nil {
 		return "", nil, err

@@ -101,7 +101,7 @@ func (p *player) act(ctx context.Context) {
 		p.went(p.lobby.Move(ctx, &sdk.Move{Type: teams[what%2]}), wire.CodeFull)
 	case what < 13:
 		p.begins("get ready")
-		p.went(p.lobby.Ready(ctx, what > 10))
+		p.went(p.lobby.Ready(ctx, what > 10), wire.CodeConflict) // the owner may just have changed the document
 	case p.lobby.State().Role == "owner":
 		p.write(ctx)
 	default:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/actors/chat"
+	"muster/actors/chat/locks"
 	"muster/actors/chat/receipts"
 	"muster/actors/core"
 	"muster/actors/internal/occupancyhost"
@@ -17,7 +18,8 @@ import (
 // Config is shared by the hosts of all shards of a node.
 type Config struct {
 	Defaults map[string]*wire.RoomSettings // by kind of room
-	Events   []string                      // the kinds of rooms whose entries are events; "*" for all
+	Locks    locks.Kinds
+	Events   []string // the kinds of rooms whose entries are events; "*" for all
 	Push     bool
 
 	NamedUsers int // see chat.Env
@@ -96,7 +98,7 @@ func (h *Host) Env(step *shard.DurableStep) chat.Env {
 	env := chat.Env{NoConsent: act.GetUnwilling(), Friends: act.GetFriends(), Pages: int(act.GetPages()),
 		Defaults: wire.DefaultsOf(h.Config.Defaults, wire.KindOf(step.Key.User)), Push: h.Config.Push,
 		NamedUsers: h.Config.NamedUsers, RoomsExhausted: act.GetRoomsExhausted(),
-		LobbiesExhausted: act.GetLobbiesExhausted()}
+		LobbiesExhausted: act.GetLobbiesExhausted(), Locked: h.Config.Locks.Of(wire.KindOf(step.Key.User))}
 	if v := act.GetViewers(); v != nil {
 		env.Viewers = &receipts.Viewers{Everyone: v.Everyone, But: v.But, Invisible: v.Invisible}
 	}

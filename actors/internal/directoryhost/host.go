@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"muster/actors/chat/locks"
 	"muster/actors/core"
 	"muster/actors/directory"
 	"muster/actors/link"
@@ -31,6 +32,7 @@ type ListStats struct {
 type Host struct {
 	shard    *shard.Shard
 	defaults map[string]*wire.RoomSettings
+	locked   locks.Kinds
 	stats    *ListStats
 
 	feeds     [link.Shards]directory.Feed
@@ -46,9 +48,9 @@ type waitingQuery struct {
 
 const maxWaiting = 4096
 
-// New adds lobby lists to a shard. defaults has the default settings by kind of room.
-func New(s *shard.Shard, defaults map[string]*wire.RoomSettings, stats *ListStats) *Host {
-	h := &Host{shard: s, defaults: defaults, stats: stats}
+// New adds lobby lists to a shard. defaults and locked describe the settings of each kind of room.
+func New(s *shard.Shard, defaults map[string]*wire.RoomSettings, locked locks.Kinds, stats *ListStats) *Host {
+	h := &Host{shard: s, defaults: defaults, locked: locked, stats: stats}
 	s.On.Start.Add(func(shard.Start, time.Time) { h.reset() })
 	s.On.Stop.Add(h.reset)
 	s.On.Message.Add(h.handleMessage)
@@ -59,7 +61,7 @@ func New(s *shard.Shard, defaults map[string]*wire.RoomSettings, stats *ListStat
 
 func (h *Host) reset() {
 	h.setListed(0)
-	*h = Host{shard: h.shard, defaults: h.defaults, stats: h.stats}
+	*h = Host{shard: h.shard, defaults: h.defaults, locked: h.locked, stats: h.stats}
 }
 
 func (h *Host) setListed(n int) {

@@ -81,7 +81,7 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 		// The first quick-join to arrive creates the lobby.
 		env.Founder = join.Quick.GetCreate() != nil && room.Unused() && !env.LobbiesExhausted && in.Veto.OK()
 		if env.Founder {
-			create := lobby.NewQuickCreate(join.Room, join.Quick, in.Backend, env.Defaults)
+			create := lobby.NewQuickCreate(join.Room, join.Quick, in.Backend, env.Defaults, env.Locked)
 			kernel.EnvOf[lobby.Env](create).Creator = in.User
 			step.RunFirst(*create, now)
 		}

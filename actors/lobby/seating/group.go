@@ -13,7 +13,8 @@ import (
 
 // In an exclusive group, a seat is reserved with the user's seats actor (package match) before it is taken.
 
-// Pending is the state of a seat until its user's seats actor has granted it.
+// Pending is the state of a seat until its user's seats actor has granted it. Such a seat holds capacity, and has no
+// other effect on the lobby, because the join may still fail. If it replaces a reserved seat, it counts as that.
 const Pending = "pending"
 
 // PendingMs is how long a seat or a ticket waits for that answer.
@@ -34,13 +35,43 @@ type HoldingUpdate struct {
 // GroupChanges is what a step has changed about group reservations.
 type GroupChanges struct {
 	Holdings        []HoldingUpdate
-	FounderRejected bool // a seat that the lobby was created with was not granted
+	FounderRejected bool     // a seat that the lobby was created with was not granted
+	Abandons        []string // the users whose pending seats were not granted
 
 	partlyReleased bool // a pending seat that had to be decided together with others is gone
 }
 
 // IsPending reports whether a user's seat waits for their seats actor.
 func (l *Lobby) IsPending(user string) bool { return l.seats[user].GetShown().GetState() == Pending }
+
+// isTentative reports whether a seat is pending and does not replace a reserved one.
+func isTentative(seat *Seat) bool {
+	return seat.GetShown().GetState() == Pending && seat.Reservation.GetReserved() == nil
+}
+
+// IsTentative reports whether a user has a pending seat, and would have no seat if it were not granted.
+func (l *Lobby) IsTentative(user string) bool { return isTentative(l.seats[user]) }
+
+// AwaitsFounders reports whether the seats with which the lobby was created are pending, so that it may be discarded.
+func (l *Lobby) AwaitsFounders() bool {
+	for _, seat := range l.seats {
+		if seat.Reservation.GetFirst() {
+			return true
+		}
+	}
+	return false
+}
+
+// reserveBehindPending gives a user with a pending seat a reservation to fall back on.
+func (s *Step) reserveBehindPending(user string, until int64) {
+	seat := s.seats[user]
+	if isTentative(seat) {
+		s.useBackfill(seat.Shown.Type)
+		s.dropPass(&s.waitlist, user, seated)
+	}
+	seat.Reservation.Reserved = &wire.Seat{Number: seat.Shown.Number, State: Reserved, Until: uint64(until)}
+	s.markChanged(user, "")
+}
 
 // CountPending returns the number of pending seats.
 func (l *Lobby) CountPending() (n int) {
@@ -155,15 +186,33 @@ func (s *Step) decidedWith(user string) []string {
 	return s.usersWith(func(_ string, seat *Seat) bool { return seat.Reservation.GetNumber() == c.Number })
 }
 
+// grantSeats makes pending seats taken, unless a game is running that does not accept their users. The join then runs
+// again, like one that arrives now.
 func (s *Step) grantSeats(users []string) Decided {
+	var wants []Want
+	for _, user := range users {
+		if seat := s.seats[user]; seat.Reservation.NeedsBackfill {
+			wants = append(wants, Want{user, seat.Shown.Type})
+		}
+	}
+	if !s.CheckBackfill(wants...).OK() {
+		for _, user := range users {
+			s.abandonPending(user, Revoked)
+		}
+		return Decided{}
+	}
 	d := Decided{Users: users, Taken: true}
 	for _, user := range users {
 		seat := s.seats[user]
 		if d.Party = seat.Reservation.Party; seat.Reservation.Creator {
 			d.Creator = user
 		}
+		if isTentative(seat) {
+			s.useBackfill(seat.Shown.Type)
+		}
 		seat.Reservation = &GroupReservation{Number: seat.Reservation.Number}
 		seat.Shown.State, seat.Shown.Until = Taken, 0
+		s.dropPass(&s.waitlist, user, seated)
 		s.dropPass(&s.invites, user, seated)
 		s.markChanged(user, "")
 		s.queueTaken(user)
@@ -192,12 +241,14 @@ func (s *Step) reportRunning() {
 	}
 }
 
-// abandonPending releases a pending seat. The user keeps their invite and any earlier reservation, so they can join
-// again with `switch`.
+// abandonPending releases a pending seat. The user keeps their invite, waitlist place and earlier reservation, so
+// they can join again with `switch`.
 func (s *Step) abandonPending(user, reason string) {
 	seat := s.seats[user]
 	reserved := seat.Reservation.Reserved
+	s.Abandons = append(s.Abandons, user)
 	if s.releaseReservation(user); reserved != nil {
+		reserved.Type = seat.Shown.Type // the seat may have been moved, and its old type given away
 		seat.Shown, seat.Self = reserved, ""
 		s.markChanged(user, "")
 	} else {

@@ -29,7 +29,8 @@ func (l *Lobby) EachExpected(f func(user string)) {
 }
 
 // ChooseSeat returns the seat that a joining user should get, or the rejection. The backend can ignore the lock, assign
-// any type and omit the build.
+// any type and omit the build. A user who is on the waitlist, or asks for it, passes even if a running game does not
+// accept them yet.
 func (s *Step) ChooseSeat(user string, m *wire.RoomJoin, backend bool) (Want, kernel.Reply) {
 	build, given := s.Settings.GetBuild(), s.invites.of[user].GetType()
 	switch shut := s.CheckBackfill(Want{user, cmp.Or(given, m.Type)}); {
@@ -40,7 +41,7 @@ func (s *Step) ChooseSeat(user string, m *wire.RoomJoin, backend bool) (Want, ke
 	case backend:
 	case s.locked():
 		return Want{}, kernel.Reject(core.Locked, "the lobby is locked")
-	case !shut.OK():
+	case !shut.OK() && !m.Wait && s.waitlist.of[user] == nil:
 		return Want{}, shut
 	case given == "" && s.IsAssigned(m.Type):
 		return Want{}, RejectAssignedType(m.Type)

@@ -69,11 +69,15 @@ func (s *Step) startGame(cause string) {
 	s.enterPhase(wire.PhaseInGame, cause, wire.NoEnd)
 }
 
-// returnToOpen ends a launch or a ready check. If no game was played, the members stay ready.
+// returnToOpen ends a launch or a ready check. If no game was played, the members stay ready, unless the rules
+// have changed meanwhile.
 func (s *Step) returnToOpen(cause string) {
 	life, was := s.life(), s.Running()
-	if life.Held = s.phase() != wire.PhaseInGame; !life.Held {
+	if life.Held = s.phase() != wire.PhaseInGame; !life.Held || life.RulesChange.GetDuringLaunch() {
 		s.unreadyAll()
+	}
+	if life.RulesChange != nil {
+		life.RulesChange.DuringLaunch = false
 	}
 	shown := life.Shown
 	s.launchChange = LaunchChange{Ended: shown.Launch, Failed: cause == failed, ServerGone: cause == ServerGone}
@@ -142,7 +146,7 @@ func (s *Step) ApplyServerUpdate(m *wire.LobbyServer) kernel.Reply {
 func (s *Step) CheckBackfill(wants ...Want) kernel.Reply {
 	n := 0
 	for _, w := range wants {
-		if s.seats[w.User] == nil && w.Type != wire.Spectator {
+		if (!s.HasSeat(w.User) || s.IsTentative(w.User)) && w.Type != wire.Spectator {
 			n++
 		}
 	}
@@ -150,6 +154,14 @@ func (s *Step) CheckBackfill(wants ...Want) kernel.Reply {
 		return kernel.Reject(core.Locked, "the game is running and accepts %d more players", s.shown().Backfill)
 	}
 	return kernel.Reply{}
+}
+
+// RejectUntilBackfill is the reply to a user who is willing to wait, and for whom CheckBackfill fails.
+func (s *Step) RejectUntilBackfill(w Want) kernel.Reply {
+	if r := s.vacancies().checkType(w.Type); !r.OK() {
+		return r
+	}
+	return kernel.Reject(core.Full, "the game is running and accepts no more players for now")
 }
 
 // useBackfill counts a new seat against the number of players that the game still accepts.

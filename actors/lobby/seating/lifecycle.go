@@ -131,15 +131,18 @@ func (s *Step) Settle(owner string) string {
 	return owner
 }
 
-// settleEmpty runs the timer that ends a lobby without seats.
+// settleEmpty runs the timer that ends a lobby without seats. A pending seat only delays its end until it is decided.
 func (s *Step) settleEmpty() {
 	life, ms := s.life(), msOrDefault(s.Settings.EmptyMs, defaultEmpty)
 	if s.head.Numbers == 0 {
 		ms = max(msOrDefault(s.Settings.EmptyMs, 0), neverJoined)
 	}
 	ends := endOf(s.Now, ms)
-	if len(s.seats) > 0 {
-		ends = 0
+	for _, seat := range s.seats {
+		if !isTentative(seat) {
+			ends = 0
+			break
+		}
 	}
 	if (ends == 0) != (life.Ends == 0) {
 		life.Ends, s.headDirty = ends, true
@@ -153,7 +156,10 @@ func (s *Step) Abandoned() bool {
 
 // lifecycleDeadline returns the earliest stored deadline, apart from the expiry of seats and passes.
 func (s *Step) lifecycleDeadline() int64 {
-	at := core.Earlier(s.life().Ends, int64(s.shown().Until))
+	at := int64(s.shown().Until)
+	if len(s.seats) == 0 {
+		at = core.Earlier(at, s.life().Ends)
+	}
 	for _, seat := range s.seats {
 		if seat.Shown.State != Disconnected {
 			continue

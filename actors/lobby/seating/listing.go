@@ -17,20 +17,39 @@ func (s *Step) SetCode(code string, granted bool) {
 	}
 }
 
+// SetCustom sets whether the listing shows that the lobby violates the locks of its kind.
+func (s *Step) SetCustom(custom bool) {
+	if s.head.Custom != custom {
+		s.head.Custom, s.headDirty = custom, true
+	}
+}
+
+// BackendSettings returns the paths of the settings that the backend has overridden.
+func (l *Lobby) BackendSettings() []string { return l.head.BackendSettings }
+
+// SetBackendSettings replaces them.
+func (s *Step) SetBackendSettings(paths []string) {
+	if !slices.Equal(s.head.BackendSettings, paths) {
+		s.head.BackendSettings, s.headDirty = paths, true
+	}
+}
+
 // Listing returns the fields of the lobby's listing that depend on its seats and phase.
 func (s *Step) Listing() *wire.ListedLobby {
-	status, free := s.status(), s.vacancies()
+	status, free, taken := s.shown(), s.vacancies(), uint32(0)
+	for _, seat := range s.seats {
+		if isTentative(seat) {
+			free.add(seat.Shown.Type, 1)
+		} else if seat.Shown.Type != wire.Spectator {
+			taken++
+		}
+	}
 	if s.Running() {
 		free[""] = min(free[""], int(status.Backfill))
 	}
 	row := &wire.ListedLobby{
-		Capacity: status.Capacity, Free: uint32(free.of("")), Locked: s.locked(), Build: s.Settings.GetBuild(),
-		Phase: status.Phase, Running: s.Running(),
-	}
-	for _, seat := range s.seats {
-		if seat.Shown.Type != wire.Spectator {
-			row.Taken++
-		}
+		Capacity: uint32(s.capacity()), Free: uint32(free.of("")), Locked: s.locked(), Build: s.Settings.GetBuild(),
+		Phase: status.Phase, Running: s.Running(), Taken: taken, Custom: s.head.Custom,
 	}
 	for _, t := range s.Settings.Types {
 		row.Types = append(row.Types, &wire.FreeSeats{Type: t.Type, Free: uint32(free.of(t.Type))})

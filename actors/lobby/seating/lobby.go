@@ -63,6 +63,7 @@ type Step struct {
 	*Lobby
 	Now      int64 // Unix ms
 	Settings *wire.LobbySettings
+	Closed   bool // the room's setting
 	World    World
 	GroupChanges
 	GuestChanges []GuestChange // for the backend
@@ -121,6 +122,7 @@ func (s *Step) status() *wire.Lobby {
 		status.Code = s.head.Code
 	}
 	proto.Merge(status, s.shown())
+	status.WaitingFor, status.Missing = s.waitingFor()
 	return status
 }
 
@@ -173,7 +175,12 @@ func (s *Step) Expire() {
 	s.expirePasses(&s.waitlist)
 	over := func(_ string, seat *Seat) bool { return s.expiryOf(seat) != 0 && s.expiryOf(seat) <= s.Now }
 	for _, user := range s.usersWith(over) {
-		s.FreeSeat(user, Timeout)
+		if s.IsPending(user) { // their invite and their reservation have their own deadlines
+			s.abandonPending(user, Timeout)
+		}
+		if seat := s.seats[user]; seat != nil && over(user, seat) {
+			s.FreeSeat(user, Timeout)
+		}
 	}
 }
 

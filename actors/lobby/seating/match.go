@@ -105,17 +105,20 @@ func (s *Step) PoolForbidsMove(w Want) bool {
 
 // lacksPlayers reports whether a match that no player controls has too few users that count. The setting min_ready
 // overrides the pool's number.
-func (s *Step) lacksPlayers(counts func(user string) bool) bool {
+func (s *Step) lacksPlayers(counts func(user string) bool) bool { return s.missingInMatch(counts) > 0 }
+
+// missingInMatch returns by how many.
+func (s *Step) missingInMatch(counts func(user string) bool) int {
 	missing := int(s.head.Rules.GetSize())
 	if missing == 0 || !s.Ownerless() || s.Settings.GetMinReady() != 0 {
-		return false
+		return 0
 	}
 	for user := range s.seats {
 		if counts(user) {
 			missing--
 		}
 	}
-	return missing > 0
+	return max(0, missing)
 }
 
 // hasReadyDeadline reports whether the players of a match must get ready in time. That applies from when all have

@@ -194,6 +194,9 @@ func (s *Step) PromoteWaitlist() (called []string) {
 	}
 	for _, user := range s.waitlist.where(fits) {
 		pass := s.waitlist.of[user]
+		if s.IsPending(user) { // they keep their place until that seat is decided
+			continue
+		}
 		if fits(pass) && s.GiveSeats([]Want{{user, pass.Type}}, Reserved, s.Now+DefaultHoldMs).OK() {
 			called = append(called, user)
 			v.add(s.seats[user].Shown.Type, -1)

@@ -75,9 +75,40 @@ func (s *Step) unreadyAll() {
 	}
 }
 
-// ResetReady clears the ready flags after the rules have changed, because nobody has agreed to the new ones.
-func (s *Step) ResetReady() {
-	if s.Running() {
+// CheckSeen rejects a user who gets ready without having seen a change that someone else has made. seen is the last
+// offset that the user knows, or 0 if their client does not report it.
+func (s *Step) CheckSeen(user string, seen uint64) kernel.Reply {
+	seat, change := s.seats[user], s.life().RulesChange
+	changedAt := change.GetOffset()
+	if change.GetBy() != 0 && change.By == seat.GetShown().GetNumber() {
+		changedAt = change.Earlier
+	}
+	if seen != 0 && seen < max(changedAt, seat.GetMovedAt()) {
+		return kernel.Reject(core.Conflict, "the lobby changed after this request was sent; review it and try again")
+	}
+	return kernel.Reply{}
+}
+
+// RecordMoves records, for CheckSeen, that the entry at an offset has the moves that a user has made in this step.
+func (s *Step) RecordMoves(by string, offset uint64) {
+	for _, user := range s.moved {
+		if user != by {
+			s.seats[user].MovedAt = offset
+		}
+	}
+}
+
+// ResetReady clears the ready flags after a user has changed the rules in the entry at an offset, because nobody has
+// agreed to the new ones.
+func (s *Step) ResetReady(by string, offset uint64) {
+	last := s.life().RulesChange
+	change := &RulesChange{
+		Offset: offset, By: s.seats[by].GetShown().GetNumber(), Earlier: last.GetOffset(), DuringLaunch: s.Running(),
+	}
+	if change.By == last.GetBy() {
+		change.Earlier = last.GetEarlier()
+	}
+	if s.life().RulesChange, s.headDirty = change, true; s.Running() {
 		return
 	}
 	if s.unreadyAll(); s.phase() == wire.PhaseCountdown {
@@ -120,7 +151,7 @@ func (s *Step) Cancel() kernel.Reply {
 func (s *Step) enoughReady() bool {
 	players, ready := 0, 0
 	for _, seat := range s.seats {
-		if seat.Shown.Type != wire.Spectator {
+		if seat.Shown.Type != wire.Spectator && !isTentative(seat) {
 			players++
 		}
 		if seat.Shown.Ready {
@@ -146,7 +177,7 @@ func (s *Step) settlePhase() {
 func (s *Step) stopCountdown() {
 	s.enterPhase(wire.PhaseOpen, tooFew, wire.NoEnd)
 	for _, user := range s.Changed() {
-		if seat := s.seats[user].GetShown(); seat != nil && !seat.Ready {
+		if seat := s.seats[user].GetShown(); seat != nil && !seat.Ready && !s.IsTentative(user) {
 			s.shown().By = seat.Number
 			return
 		}

@@ -69,6 +69,7 @@ func (l *Lobby) unsatisfied(wants []Want) []Want {
 // GiveSeats gives seats in a state to distinct users: to all of them, or to none. The seats expire at until, unless
 // that is 0. A user's reserved seat is reused, and a user with any other seat keeps it unchanged.
 func (s *Step) GiveSeats(wants []Want, state string, until int64) kernel.Reply {
+	requested := wants
 	wants = s.unsatisfied(wants)
 	for i, w := range wants {
 		wants[i].Type = cmp.Or(w.Type, s.seats[w.User].GetShown().GetType())
@@ -76,15 +77,25 @@ func (s *Step) GiveSeats(wants []Want, state string, until int64) kernel.Reply {
 	if r := s.placeWants(wants); !r.OK() {
 		return r
 	}
+	for _, w := range requested {
+		if state == Reserved && s.IsPending(w.User) {
+			s.reserveBehindPending(w.User, until)
+		}
+	}
 	for _, w := range wants {
 		if s.seats[w.User] == nil {
-			s.useBackfill(w.Type)
+			if state != Pending {
+				s.useBackfill(w.Type)
+			}
 			s.head.Numbers++
 			s.seats[w.User], s.headDirty = &Seat{Shown: &wire.Seat{Number: s.head.Numbers}}, true
 		}
 		shown := s.seats[w.User].Shown
 		shown.Type, shown.State, shown.Until = w.Type, state, uint64(until)
-		if s.dropPass(&s.waitlist, w.User, seated); state == Taken {
+		if state != Pending {
+			s.dropPass(&s.waitlist, w.User, seated)
+		}
+		if state == Taken {
 			s.dropPass(&s.invites, w.User, seated)
 		}
 		s.markChanged(w.User, "")
@@ -105,7 +116,7 @@ func (s *Step) FreeSeat(user, reason string) {
 
 // Revoke ends a user's reservation or invite, and reports whether they had one.
 func (s *Step) Revoke(user string) bool {
-	had := s.reserved(user) || s.invites.of[user] != nil
+	had := s.reserved(user) || s.invites.of[user] != nil || s.IsPending(user) && !s.IsTentative(user)
 	if had {
 		s.FreeSeat(user, Revoked)
 	}

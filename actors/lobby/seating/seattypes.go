@@ -85,13 +85,24 @@ func (s *Step) belowMinimum() bool {
 	if len(s.head.Awaited) > 0 || s.lacksPlayers(s.isPlayer) {
 		return true
 	}
-	members := map[string]uint32{}
+	return s.missingInTeams(s.IsMember) > 0
+}
+
+// missingInTeams returns how many more users that count the types need to reach their minimums.
+func (s *Step) missingInTeams(counts func(user string) bool) (missing int) {
+	if len(s.Settings.Types) == 0 {
+		return 0
+	}
+	members := map[string]int{}
 	for user, seat := range s.seats {
-		if s.IsMember(user) {
+		if counts(user) {
 			members[seat.Shown.Type]++
 		}
 	}
-	return slices.ContainsFunc(s.Settings.Types, func(t *wire.SeatType) bool { return members[t.Type] < t.Min })
+	for _, t := range s.Settings.Types {
+		missing += max(0, int(t.Min)-members[t.Type])
+	}
+	return missing
 }
 
 func byOwner(t *wire.SeatType) bool { return t.By == "owner" }

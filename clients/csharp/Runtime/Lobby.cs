@@ -77,7 +77,12 @@ namespace Muster {
 
 		/// <summary>Moves to a seat of another type, such as a team or spectator.</summary>
 		public Task MoveAsync(string type) => Do(new LobbySeat { Room = Id, Moves = { new Move { Type = type } } });
-		public Task ReadyAsync(bool ready = true) => Do(new LobbyReady { Room = Id, Ready = ready });
+
+		/// <summary>
+		/// Sets whether the user is ready to play. Getting ready fails with CONFLICT if someone else has changed the
+		/// lobby's rules or the user's team, and <see cref="State"/> does not show that yet.
+		/// </summary>
+		public Task ReadyAsync(bool ready = true) => Do(new LobbyReady { Room = Id, Ready = ready, Seen = State.Head });
 
 		/// <summary>Applies JSON merge patches to the public and private data of the user's seat.</summary>
 		public async Task SetDataAsync(MemberData data) {
@@ -120,7 +125,7 @@ namespace Muster {
 		// For the owner. What is said under one term is refused in the next, however late it arrives.
 
 		/// <summary>Starts the countdown, or the ready check that precedes it. Owner only.</summary>
-		public Task StartAsync() => Do(new LobbyStart { Room = Id, Term = Status.Term });
+		public Task StartAsync() => Do(new LobbyStart { Room = Id, Term = Status.Term, Seen = State.Head });
 		public Task CancelStartAsync() => Do(new LobbyStart { Room = Id, Term = Status.Term, Cancel = true });
 		/// <summary>Moves other players atomically. Owner only.</summary>
 		public Task MoveAsync(params Move[] moves) =>

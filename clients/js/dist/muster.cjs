@@ -413,7 +413,10 @@ var Lobby = class extends Target {
 		if (data.self !== void 0) this.refresh();
 	}
 	ready(ready = true) {
-		return this.#do("lobby.ready", { ready });
+		return this.#do("lobby.ready", {
+			ready,
+			seen: this.state.head
+		});
 	}
 	async quit() {
 		await this.#do("room.quit", {}).catch((error) => {
@@ -453,6 +456,7 @@ var Lobby = class extends Target {
 	start(how = {}) {
 		return this.#do("lobby.start", {
 			term: this.status.term,
+			seen: this.state.head,
 			...how
 		});
 	}

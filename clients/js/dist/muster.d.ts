@@ -116,6 +116,10 @@ declare class Lobby extends Target<LobbyEvents> {
     move(to: string | NonNullable<wire.LobbySeat["moves"]>): Promise<void>;
     /** Applies JSON merge patches to the user's seat data. Everyone sees `public`, and only this user sees `self`. */
     setData(data: NonNullable<wire.LobbySeat["data"]>): Promise<void>;
+    /**
+     * Sets whether the user is ready to play. Getting ready rejects with CONFLICT if someone else has changed the lobby's
+     * rules or the user's team, and {@link Lobby#state} does not show that yet.
+     */
     ready(ready?: boolean): Promise<void>;
     /** Leaves the lobby and frees the seat. */
     quit(): Promise<void>;

@@ -477,8 +477,15 @@ var Lobby = class extends Target {
 		await this.#do("lobby.seat", { data });
 		if (data.self !== void 0) this.refresh();
 	}
+	/**
+	* Sets whether the user is ready to play. Getting ready rejects with CONFLICT if someone else has changed the lobby's
+	* rules or the user's team, and {@link Lobby#state} does not show that yet.
+	*/
 	ready(ready = true) {
-		return this.#do("lobby.ready", { ready });
+		return this.#do("lobby.ready", {
+			ready,
+			seen: this.state.head
+		});
 	}
 	/** Leaves the lobby and frees the seat. */
 	async quit() {
@@ -525,6 +532,7 @@ var Lobby = class extends Target {
 	start(how = {}) {
 		return this.#do("lobby.start", {
 			term: this.status.term,
+			seen: this.state.head,
 			...how
 		});
 	}

@@ -100,8 +100,12 @@ export class Lobby extends Target<LobbyEvents> {
     await this.#do("lobby.seat", { data });
     if (data.self !== undefined) this.refresh();
   }
+  /**
+   * Sets whether the user is ready to play. Getting ready rejects with CONFLICT if someone else has changed the lobby's
+   * rules or the user's team, and {@link Lobby#state} does not show that yet.
+   */
   ready(ready = true): Promise<void> {
-    return this.#do("lobby.ready", { ready });
+    return this.#do("lobby.ready", { ready, seen: this.state.head });
   }
   /** Leaves the lobby and frees the seat. */
   async quit(): Promise<void> {
@@ -139,7 +143,7 @@ export class Lobby extends Target<LobbyEvents> {
 
   /** Starts the countdown, or the ready check that precedes it. Pass `cancel` to stop either. Owner only. */
   start(how: Without<"lobby.start"> = {}): Promise<void> {
-    return this.#do("lobby.start", { term: this.status.term, ...how });
+    return this.#do("lobby.start", { term: this.status.term, seen: this.state.head, ...how });
   }
   kick(user: string, how: Without<"room.remove", "users"> = {}): Promise<void> {
     return this.#do("room.remove", { term: this.status.term, users: [user], ...how });

@@ -157,6 +157,7 @@ test("commands keep their order and their term while they are repeated", async (
   await reply(socket, "room.remove", {});
   assert.deepEqual(await done, ["resolved", "PERMISSION_DENIED", "resolved"]);
   assert.deepEqual(asked(socket, "lobby.ready").map((c) => c.ready), [true, true, false]);
+  assert.ok(asked(socket, "lobby.ready").every((c) => c.seen > 0 && c.seen === lobby.state.head));
   assert.equal(asked(socket, "room.remove")[0].term, 7);
 });
 

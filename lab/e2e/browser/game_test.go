@@ -27,6 +27,7 @@ func TestLobbiesInBrowsers(t *testing.T) {
 	t.Run("four players, of whom one drops out while the node of the lobby is killed",
 		func(t *testing.T) { testFourPlayers(t, b) })
 	t.Run("alone on a phone, with the example's game server", func(t *testing.T) { testGameServer(t, b) })
+	t.Run("a ranked match", func(t *testing.T) { testRanked(t, b) })
 	t.Run("the desk", func(t *testing.T) { testDesk(t, b) })
 }
 
@@ -188,4 +189,31 @@ func testGameServer(t *testing.T, b *testkit.Browser) {
 			input.DispatchTouchEventParams{Type: kind, TouchPoints: finger})
 	}
 	phone.Eventually("a drag skates to the lower edge", skater(strings.Repeat("long", 16), "at[1] > 94"))
+}
+
+func testRanked(t *testing.T, b *testkit.Browser) {
+	server := testkit.StartNode(t, node.Config{Dev: true, RoomDefaults: []string{"demo-ranked:lobby.countdown_ms=0"}})
+	site := b.At(server.Addr().String())
+	says := func(id, text string) string {
+		return fmt.Sprintf(`!!document.getElementById(%q)?.textContent.includes(%q)`, id, text)
+	}
+	ann := site.Open(t, "/game?as=ann")
+	ann.Eventually("an empty pool", says("pool", "0 players in the queue · no recent matches"))
+	ann.Activate("#queue")
+	ann.Eventually("her ticket", says("pool", "Searching … 1 player in the queue"))
+	screenshot(ann, "ranked-search")
+
+	bob := site.Open(t, "/game?as=bob")
+	bob.Eventually("ann waits", says("pool", "1 player in the queue"))
+	bob.Activate("#queue")
+	bob.Eventually("matched", seat("ann", "taken")+" && "+seat("bob", "taken"))
+	bob.Activate("#ready")
+	ann.Eventually("why the game is not starting", says("phase", "Waiting for Ann."))
+	screenshot(ann, "ranked-match")
+	ann.Activate("#ready")
+	bob.Eventually("the game runs", phase("in_game"))
+	bob.Activate("#quit")
+	bob.Eventually("an estimate", says("pool", "expected wait"))
+	ann.Activate("#stop")
+	ann.Eventually("no rematch alone", says("phase", "Waiting for 1 more player."))
 }

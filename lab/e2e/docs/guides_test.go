@@ -51,6 +51,7 @@ var guides = []struct {
 	{"guides/authentication.md", nil},
 	{"guides/migrating.md", nil},
 	{"getting-started/game.md", testGameGuide},
+	{"guides/ranked-matches.md", nil},
 	{"guides/support-desk.md", nil},
 }
 

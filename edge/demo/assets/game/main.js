@@ -1,4 +1,4 @@
-// The game demo. This module creates, finds and joins lobbies. Read teams.js, match.js and referee.js next.
+// The game demo. This module creates, finds and joins lobbies. Read teams.js, ranked.js, match.js and referee.js next.
 /** @import { JoinOptions, Lobby, wire } from "../muster.js" */
 import { $, button, draw, field, h, phrase, submitted } from "../shared/dom.js";
 import { enter, lobby } from "../shared/lobby.js";
@@ -6,9 +6,10 @@ import { avatar, nameOf, summary } from "../shared/people.js";
 import { me, muster, redraw, setTitle, signIn } from "../shared/session.js";
 import { drawTalk, startTalk, typingIn } from "../shared/talk.js";
 import { play } from "./match.js";
+import { drawRanked, startRanked } from "./ranked.js";
 import { drawLobby } from "./teams.js";
 
-// The teams, join code and countdown are room defaults of this kind. --dev sets them; see kinds.go.
+// The teams, join code and countdown are locked room defaults of this kind. --dev sets them; see kinds.go.
 const kind = "demo-puck";
 const mine = { document: { public: { host: me } } };
 const MESSAGES = {
@@ -26,6 +27,7 @@ let open = [];
 signIn({}, drawGame);
 setTitle("Game");
 startTalk();
+startRanked((room) => sit(muster.lobbies.join({ room, switch: true })));
 setInterval(() => lobby?.status.phase === "countdown" && redraw(), 250);
 muster.lobbies.watch({ kind, running: true, full: true, limit: 20 }, ({ lobbies = [] }) => {
   open = lobbies;
@@ -69,6 +71,7 @@ function drawGame() {
     draw($("typists"), typingIn(lobby));
     drawTalk(lobby, "Everyone in the lobby can read this chat.");
   } else {
+    drawRanked();
     const empty = !open.length && h("li.hint", {}, "No open lobbies. Choose “Play now” to create one.");
     draw($("lobbies"), ...open.map(row), empty);
   }

@@ -8,18 +8,29 @@ import { TEAMS } from "./rules.js";
 
 const LENGTHS = [90, 180, 30]; // game lengths in seconds
 
+/** Why the game is not starting, by the lobby's `waiting_for`. @type {Record<string, string>} */
+const WAITING = {
+  reopen: "This lobby is closed.",
+  joins: "Waiting for the other players to join …",
+  owner: "Waiting for the host to start the game.",
+  backend: "Waiting for the backend to start the game.",
+  retry: "The game could not start. Get ready again to retry.",
+  server: "Waiting for a game server …",
+};
+
 /** @param {Lobby} lobby */
 export function drawLobby(lobby) {
-  const { code = "", phase } = lobby.status;
+  const { code = "", phase, match } = lobby.status;
   const link = { href: `?as=${peer}#${code}`, target: "_blank", rel: "noopener" };
+  const title = match ? ["Ranked match"] : ["Lobby ", h("span.code", { id: "own-code" }, code)];
   draw(
     $("lobby"),
     h("div.title", {},
-      h("h2", { tabindex: -1, "data-landing": true }, "Lobby ", h("span.code", { id: "own-code" }, code)),
-      h("a.button.small", link, `Open a tab as ${nameOf(peer)}`)),
-    h("p.hint", {}, "Friends can join with this code."),
+      h("h2", { tabindex: -1, "data-landing": true }, ...title),
+      !match && h("a.button.small", link, `Open a tab as ${nameOf(peer)}`)),
+    h("p.hint", {}, match ? "Each player has a bot as a teammate." : "Friends can join with this code."),
     h("div.pair", {}, ...TEAMS.map((type) => team(lobby, type, 2))),
-    team(lobby, "spectator", 0),
+    !match && team(lobby, "spectator", 0),
     h("p.callout", { id: "phase", role: "status", "data-phase": phase }, phaseLine(lobby)),
     actions(lobby),
   );
@@ -29,7 +40,8 @@ export function drawLobby(lobby) {
 function team(lobby, type, places) {
   const seats = lobby.seats.filter((seat) => seat.type === type);
   const bots = Array.from({ length: places - seats.length }, () => h("li.row.bot.hint", {}, h("span.avatar"), "Bot"));
-  const open = lobby.me?.type !== type && lobby.status.phase !== "in_game" && (!places || bots.length > 0);
+  const { phase, match } = lobby.status;
+  const open = !match && lobby.me?.type !== type && phase !== "in_game" && (!places || bots.length > 0);
   return h("div.team", { "data-team": type },
     h("div.title", {},
       h("h3", { tabindex: -1, "data-landing": true }, places ? nameOf(type) : "Spectators"),
@@ -40,7 +52,7 @@ function team(lobby, type, places) {
 /** @param {Lobby} lobby @param {wire.Seat} seat */
 function player(lobby, { user = "", state, ready, owner }) {
   const notes = [user === me && "you", owner && "host", state === "disconnected" && "disconnected"];
-  const kick = lobby.me?.owner && user !== me;
+  const kick = lobby.me?.owner && user !== me && !lobby.status.match;
   return h("li.row.seat", { "data-key": user, "data-user": user, "data-state": state, "data-ready": ready },
     avatar(user),
     summary(nameOf(user), notes.filter(Boolean).join(" · ")),
@@ -49,11 +61,12 @@ function player(lobby, { user = "", state, ready, owner }) {
 }
 
 /** @param {Lobby} lobby */
-function phaseLine({ status: { phase, until = 0, cause }, seats, messages }) {
+function phaseLine({ status: { phase, until = 0, cause, waiting_for, missing }, seats, messages }) {
   if (phase === "countdown") return `Starting in ${Math.max(1, Math.ceil((until - Date.now()) / 1000))} …`;
-  if (phase === "allocating") return "Waiting for a game server …";
   if (phase === "in_game") return "Game in progress.";
-  if (cause === "failed" || cause === "server_gone") return "The game server is not responding.";
+  if (waiting_for === "players") return `Waiting for ${missing} more ${missing === 1 ? "player" : "players"}.`;
+  if (waiting_for && WAITING[waiting_for]) return WAITING[waiting_for];
+  if (cause === "server_gone") return "The game server is not responding.";
   const slow = seats.filter((seat) => !seat.ready && seat.type !== "spectator").map((seat) => seat.user);
   const { news } = Object(cause === "ended" && messages.at(-1)?.body); // the result, sent by the referee
   const next = news ? `${news}. Play again?` : "The game starts when all players are ready.";
@@ -64,6 +77,7 @@ function phaseLine({ status: { phase, until = 0, cause }, seats, messages }) {
 function actions(lobby) {
   const { ready, owner, type } = lobby.me ?? {};
   const before = lobby.status.phase !== "in_game";
+  const hosts = before && owner && !lobby.status.match;
   const plays = before && type !== "spectator";
   const next = { seconds: LENGTHS[(LENGTHS.indexOf(secondsOf(lobby)) + 1) % LENGTHS.length] };
   /** @param {string} id @param {string} label @param {() => Promise<void>} action */
@@ -72,7 +86,7 @@ function actions(lobby) {
   return h("div.actions", {},
     plays && ready && act("ready", "Not ready", () => lobby.ready(false)),
     plays && !ready && act("ready", "Ready", () => lobby.ready(), ".primary"),
-    before && owner && act("length", `Length: ${secondsOf(lobby)} s`, () => lobby.set({ document: { public: next } })),
+    hosts && act("length", `Length: ${secondsOf(lobby)} s`, () => lobby.set({ document: { public: next } })),
     !before && owner && !lobby.status.address && act("stop", "End game", () => lobby.serve({ end: true })),
     act("quit", "Leave lobby", () => lobby.quit()));
 }
