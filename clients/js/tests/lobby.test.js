@@ -148,6 +148,7 @@ test("who becomes the owner gets the owner's part of the document", async () => 
 
 test("commands keep their order and their term while they are repeated", async () => {
   const { table, socket, lobby } = await seated();
+  const { head } = lobby.state;
   const done = Promise.all([lobby.ready(), lobby.ready(false), lobby.kick("bob", { ban: true })].map(settled));
   await reply(socket, "lobby.ready", MOVING);
   socket.say(table.add({ lobby: { phase: "open", term: 8 } }));
@@ -157,7 +158,8 @@ test("commands keep their order and their term while they are repeated", async (
   await reply(socket, "room.remove", {});
   assert.deepEqual(await done, ["resolved", "PERMISSION_DENIED", "resolved"]);
   assert.deepEqual(asked(socket, "lobby.ready").map((c) => c.ready), [true, true, false]);
-  assert.ok(asked(socket, "lobby.ready").every((c) => c.seen > 0 && c.seen === lobby.state.head));
+  assert.deepEqual(asked(socket, "lobby.ready").map((c) => c.seen), [head, head, head]);
+  assert.ok(lobby.state.head > head);
   assert.equal(asked(socket, "room.remove")[0].term, 7);
 });
 
