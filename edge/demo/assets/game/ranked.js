@@ -22,7 +22,7 @@ export function startRanked(accept) {
     if (detail.state === "matched" && detail.room) accept(detail.room);
     if (detail.reason === "expired") inform("No opponent was found. Try again.");
     redraw();
-    poll();
+    void poll();
   });
   muster.addEventListener("state", poll);
   setInterval(poll, POLL_MS);
