@@ -16,6 +16,7 @@ KILLS  ?= 200
 FUZZ   ?= 30s
 SLOW   ?= 10s
 HISTORY_MB ?= 5000
+MODEL  ?= 1h
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 # What the browser client is built, checked and tested with.
@@ -25,7 +26,7 @@ CONSOLE := edge/console/node_modules/.package-lock.json
 # Pusher's own packages, which are run against a cluster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
-.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim kill chaos history fuzz bench peer colyseus realtime soak lint proto docs defects packages ci clean
+.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model kill chaos history fuzz bench peer colyseus realtime soak lint proto docs defects packages ci clean
 
 ## demo: one node, embedded storage, the demo page; prints its address
 demo:
@@ -94,7 +95,7 @@ check: lint $(RUNNER)
 ## integration: nodes, storage, the SDKs, all seeds, and the race detector
 integration: packages $(RUNNER) $(MODULES) $(CONSOLE) $(PUSHER)
 	$(call gotest,node) -parallel 6 ./node
-	$(call gotest,integration) -p 3 -parallel 6 $(call except,./...,$(FAST) ./node ./lab/e2e/...) $(PURE)
+	$(call gotest,integration) -p 3 -parallel 6 $(call except,./...,$(FAST) ./node ./lab/e2e/... ./lab/model) $(PURE)
 	$(call gotest,seeds) -run 'Sim$$' ./actors ./edge ./clients/go
 	$(RACE) $(call gotest,race-actors) -race -short -cpu 1 -skip '$(REPETITIVE)' \
 	  $(call except,./actors/... ./edge/... ./clients/...,$(PURE))
@@ -107,7 +108,7 @@ integration: packages $(RUNNER) $(MODULES) $(CONSOLE) $(PUSHER)
 # -count=1: Go's test cache does not notice a change to the binary or the browser.
 ## e2e: processes, browsers, the manual, packages, and compatibility with earlier releases
 e2e: packages build $(RUNNER) $(MODULES)
-	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,e2e) -count=1 -p 2 -parallel 3 ./lab/e2e/...
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,e2e) -count=1 -p 2 -parallel 3 ./lab/e2e/... ./lab/model
 	cd lab/release && $(call gotest,release) -count=1 ./...
 
 ## slowest: lists the tests that took longer than SLOW in the last run of each tier
@@ -143,6 +144,10 @@ sim:
 	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby|Backfill)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/lobby ./actors/directory ./actors/match
 	MUSTER_SEEDS=$(SHELLS) $(GO) test -timeout 4h -run 'Sim$$|TestHistories$$' ./actors ./edge ./cluster/meta
 	MUSTER_SEEDS=$(RAFT) $(GO) test -timeout 8h -run 'TestSim$$' ./cluster
+
+## model: random steps through all features, checked against the rules that hold across them, for MODEL
+model: build
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -timeout 0 -count=1 -v ./lab/model -run TestCampaign -duration $(MODEL)
 
 ## kill: kill -9 under durable load, KILLS times; then torn writes
 kill:

@@ -1,0 +1,48 @@
+package model
+
+import (
+	"regexp"
+	"testing"
+)
+
+// TestInjectedBugs shows that each rule's checks can fail. A bug rewrites requests on their way out, which makes the
+// server behave like one that ignores a part of them.
+func TestInjectedBugs(t *testing.T) {
+	erased := func(r *run) {
+		r.say(r.users[0], r.createRoom("team", object{}, r.users[:2]...))
+		r.erase(r.users[0], true)
+	}
+	narrowed := func(r *run) {
+		ann, bob := r.users[0], r.users[1]
+		m := r.createRoom("team", object{}, ann, bob)
+		r.say(ann, m)
+		r.client(bob, "refresh", r.tokenArgs(bob, noRights))
+		r.say(ann, m)
+		r.client(bob, "history", object{"room": m.id})
+	}
+	c := startCluster(t)
+	for _, bug := range []struct {
+		name, pattern, replacement string
+		opening                    func(*run)
+		check                      string
+	}{
+		{"no pages", `"scheduled":{"limit":100}`, `"scheduled":{}`, manyScheduledMessages, "quotas/frame-size"},
+		{"refresh keeps the rights", `"refresh":{.*?}`, `"ping":{}`, narrowed, "access/token-room"},
+		{"a block is ignored", `"block":{"add"`, `"block":{"remove"`, blockedFromStart, "blocks/hidden-content"},
+		{"erasure keeps messages", `\?messages=erase`, ``, erased, "erasure/erased-message"},
+		{"quit is not deduplicated", `quit\?client_id=.*?&`, `quit?`, delayedQuit, "truth/delayed-copy"},
+		{"edits count as messages", `"messages_only":true,`, ``, entriesAfterMessages, "messages/latest"},
+	} {
+		t.Run(bug.name, func(t *testing.T) {
+			pattern := regexp.MustCompile(bug.pattern)
+			r := playUndisturbed(t, c, scenario{opening: opening{bug.name, bug.opening}}, func(r *run) {
+				r.rewrite = func(text string) string { return pattern.ReplaceAllLiteralString(text, bug.replacement) }
+				r.stopAt = func(check string) bool { return check == bug.check }
+				r.patience = 0
+			})
+			if !r.hasViolated(bug.check) {
+				t.Errorf("%s did not detect the bug; violations: %v", bug.check, r.violations)
+			}
+		})
+	}
+}
