@@ -2,7 +2,6 @@ package request
 
 import (
 	"fmt"
-	"strings"
 
 	"muster/actors/chat/locks"
 	"muster/clients/wire"
@@ -23,9 +22,9 @@ func RoomLocks(list []string) (locks.Kinds, error) {
 			continue
 		}
 		kind, name, value, err := splitDefault(entry)
-		var named locks.Set
-		if err == nil {
-			named, err = parseLocks(value)
+		named := locks.Expand(value)
+		if err == nil && named == nil {
+			err = fmt.Errorf("%s must be all, lobby or one setting, such as keep_ms or lobby.types", name)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("room-defaults: %q: %w", entry, err)
@@ -48,17 +47,4 @@ func RoomLocks(list []string) (locks.Kinds, error) {
 func isLockEntry(entry string) bool {
 	_, name, _, _ := splitDefault(entry)
 	return name == "lock" || name == "unlock"
-}
-
-// parseLocks parses names of settings, which are separated by spaces because commas separate entries.
-func parseLocks(names string) (named locks.Set, _ error) {
-	for name := range strings.FieldsSeq(names) {
-		paths := locks.Expand(name)
-		if paths == nil {
-			return nil, fmt.Errorf("unknown setting %q; use all, lobby, or settings separated by spaces, such as "+
-				"keep_ms lobby.types", name)
-		}
-		named = named.With(paths)
-	}
-	return named, nil
 }

@@ -8,7 +8,8 @@ import (
 
 func TestRoomLocks(t *testing.T) {
 	entries := []string{
-		"tug:unlock=lobby.build keep_ms", "tug:lock=lobby", "*:lock=keep_ms", "team:lock=history", "all:lock=all",
+		"tug:unlock=lobby.build", "tug:unlock=keep_ms", "tug:lock=lobby", "*:lock=keep_ms", "team:lock=history",
+		"all:lock=all",
 	}
 	kinds, err := RoomLocks(entries)
 	if err != nil {
