@@ -119,6 +119,28 @@ func TestQuittingADirectRoomFreesItsSlot(t *testing.T) {
 	})
 }
 
+func TestScheduledMessagesBringBackADirectRoom(t *testing.T) {
+	withQuotas(t, conversations.Quotas{}, func(t *testing.T, w *world) {
+		ann, bob := user(w, "ann"), user(w, "bob")
+		room := `"room":"` + wire.DirectRoom("ann", "bob") + `"`
+		bob.asks(greetAnn)
+		due := time.Now().Add(2 * time.Second).UnixMilli()
+		for i, c := range []*client{ann, ann, bob, bob} {
+			c.asks(fmt.Sprintf(`"send":{%s,$id,"body":"later%d","due":%d}`, room, i, due))
+		}
+		ann.asks(`"room.quit":{` + room + `}`)
+		bob.asks(`"room.quit":{` + room + `}`)
+		time.Sleep(4 * time.Second)
+		for _, c := range []*client{ann, bob} {
+			c.asks(`"history":{`+room+`}`, "later0", "later1", "later2", "later3")
+			if n := c.countConversations(); n != 1 {
+				t.Errorf("%d conversations after the scheduled messages", n)
+			}
+			c.asks(`"send":{` + room + `,$id,"body":"now"}`)
+		}
+	})
+}
+
 func TestCreatedRoomsCountUntilTheyEnd(t *testing.T) {
 	withQuotas(t, conversations.Quotas{CreatedRooms: 3, CreatedLobbies: 2}, func(t *testing.T, w *world) {
 		eve, bob := user(w, "eve"), user(w, "bob")

@@ -242,6 +242,19 @@ func TestBlockPublishesPendingReactionsFirst(t *testing.T) {
 	}
 }
 
+func TestErasureRemovesReactionsThatABlockHid(t *testing.T) {
+	w, blockAnn := directRoom(t)
+	at := w.sendMessage("bob")
+	blockAnn(true)
+	w.do("ann", fmt.Sprintf(`"react":{"offset":%d,"key":"secret"}`, at))
+	w.erase("ann")
+	for at, row := range w.rows {
+		if strings.Contains(string(row), "secret") {
+			t.Errorf("row %v keeps the reaction: %q", at, row)
+		}
+	}
+}
+
 func TestScheduledMessageOfABlockedUserIsHidden(t *testing.T) {
 	w, blockAnn := directRoom(t)
 	blockAnn(true)

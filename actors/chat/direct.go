@@ -82,13 +82,13 @@ func (r *Room) isConcealed(m *schema.Member) bool {
 }
 
 // relistDirectRoom adds a direct room to the lists that lack it, for the users who will see the caller's next message.
-// The message must wait for those lists, and is rejected if one of them is full.
+// A command must wait for those lists, and is rejected if one of them is full. A scheduled message must not wait,
+// because the answer of its author's list is delivered only after it. A full list then stays without the room.
 func relistDirectRoom(s *Step, me *schema.Member, blocked bool) (wait bool, _ kernel.Reply) {
 	if !s.room.isDirect() {
 		return false, kernel.Reply{}
 	}
-	// A scheduled message does not resume. It is delivered again after a few seconds.
-	rejected := (s.In.Resumed || s.In.Command == nil) && s.Now-s.room.rejectedAt < 5000
+	rejected := s.In.Resumed && s.Now-s.room.rejectedAt < 5000
 	users := []string{s.In.User, me.Peer}
 	if s.In.User == "" {
 		users = directMembers(s)
@@ -98,12 +98,15 @@ func relistDirectRoom(s *Step, me *schema.Member, blocked bool) (wait bool, _ ke
 			if rejected {
 				return false, RejectFullList()
 			}
+			if s.room.isConcealed(m) { // a list on an older node has it already, and would notify no device
+				s.sendToList(user, &schema.Message{What: &schema.Message_Member{Member: false}})
+			}
 			m.Unlisted, m.BlocksKnown, wait = false, false, true
 			s.Write(schema.MemberRow(user), m)
 			s.updateList(user, m)
 		}
 	}
-	return wait || me.Peer != "" && !me.BlocksKnown, kernel.Reply{}
+	return s.In.Command != nil && (wait || me.Peer != "" && !me.BlocksKnown), kernel.Reply{}
 }
 
 // unlistDirectRoom removes a direct room from the caller's conversation list, until the next message. They remain a
@@ -121,13 +124,15 @@ func unlistDirectRoom(s *Step, me *schema.Member) {
 	s.publish(&wire.Push{Conversations: []*wire.Conversation{{Room: s.room.id, Gone: true}}}, user)
 }
 
-// isBlocked reports whether the caller's peer has blocked them, and whether the room knows that yet.
+// isBlocked reports whether the caller's peer has blocked them, and whether the room knows that yet. While the peer's
+// list takes the room back, a scheduled message goes by the last report, because the next one may be queued behind a
+// scheduled message of the peer's that waits likewise.
 func (s *Step) isBlocked(me *schema.Member) (blocked, known bool) {
 	if me.Peer == "" {
 		return false, true
 	}
 	peer := s.Member(me.Peer)
-	return peer.Blocks, peer.BlocksKnown || !peer.IsMember()
+	return peer.Blocks, peer.BlocksKnown || !peer.IsMember() || s.In.Command == nil && !peer.Unlisted
 }
 
 // recordBlock stores whether a member has blocked their peer. It first publishes the reactions and ticks that are

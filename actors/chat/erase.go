@@ -91,6 +91,9 @@ func searchLog(s *Step, user string, m *schema.Member, bodies bool, budget int) 
 		e = cmp.Or(written[at.Offset], e)
 		size, cost := e.Size(), 1+history.Weight(e.Message)/512
 		changed := bodies && removeReactions(s, e, m.Number)
+		if v := e.ViewOf(m.Number); v.GetReactions() != nil { // nobody else has seen those of a blocked user
+			v.Reactions, changed = nil, true
+		}
 		if i := slices.Index(e.Message.Mentions, user); i >= 0 {
 			e.Message.Mentions, changed = slices.Delete(e.Message.Mentions, i, i+1), true
 		}
