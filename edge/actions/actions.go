@@ -149,6 +149,8 @@ func (l *Log) store(ctx context.Context, e *entry) *request.Fault {
 	if bad == nil || bad.Code != wire.CodeUnknownTarget {
 		return bad
 	}
+	e.id = ulid.MustNewDefault(l.cfg.Now()).String() // the rejection is final for the first ID
+	send = &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{Room: room, ClientId: e.id, Body: e.body}}}
 	create := &wire.RoomCreate{Room: room, Settings: &wire.RoomSettings{
 		KeepMs: new(uint64(keepFor.Milliseconds())), KeepBytes: new(uint64(keepBytes)),
 	}}
