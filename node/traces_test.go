@@ -86,7 +86,7 @@ func TestTraces(t *testing.T) {
 		return err
 	})
 	w.await(ctx, t, func() { _, _ = w.ann.Send(ctx, room, 1) }, "send@e1:ann"+toBob)
-	w.await(ctx, t, func() { _, _ = w.ann.Send(ctx, "team:none", 1) }, "send@e1:ann!", "call@e1!NOT_FOUND(step@n1)")
+	w.await(ctx, t, func() { _, _ = w.ann.Send(ctx, "team:none", 1) }, "send@e1:ann!", "call@e1!NOT_FOUND(step@n1")
 
 	// None of these is traced. Their spans would come before those of the call that is.
 	insist(t, func() error { return w.cy.SetStatus(ctx, muster.Status{State: muster.Away}) })

@@ -1855,7 +1855,7 @@ type Act struct {
 	Party            []*Companion `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`                                                // who is in the party that command names, as its shard has said
 	IdempotentId     []byte       `protobuf:"bytes,81,opt,name=idempotent_id,json=idempotentId,proto3" json:"idempotent_id,omitempty"`              // instead of id, for a command that is not deduplicated: only a rejection is recorded
 	SessionFull      bool         `protobuf:"varint,82,opt,name=session_full,json=sessionFull,proto3" json:"session_full,omitempty"`                // the caller's session cannot enter the room, so a lobby must not seat them
-	Resender         *Resender    `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set if the client repeats a rejected command on purpose, with the same id
+	Resender         *Resender    `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
 	Sessionless      bool         `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache

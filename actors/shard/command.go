@@ -102,6 +102,9 @@ func (d *durable) execute(step *DurableStep, now time.Time) (rejection []row.Wri
 		To: d.Name(), Caller: act.GetUser(), ID: RequestID(act), Content: act.Request(),
 		Backend: act.GetSession() == "", Resender: act.GetResender(),
 	}
+	if !request.Backend && request.Resender == nil && step.In.Command.GetSend() != nil {
+		request.ID = kernel.ClientID{} // an older edge node does not report whether its client resends on purpose
+	}
 	switch earlier, stale := outcomes.Recall(&request, now); {
 	case earlier != nil:
 		step.Out = kernel.Output{Reply: outcomes.Replay(earlier)}

@@ -60,7 +60,7 @@ func (oc *Outcomes) Recall(r *Request, now time.Time) (o *kernel.Outcome, stale 
 	if o = all.Find(r.ID, r.fingerprint()); o == nil {
 		return nil, all.MayHaveDropped(r.ID)
 	}
-	if from := r.Resender; from != nil && from.Device == o.Device && from.Attempt >= o.Attempt {
+	if from := r.Resender; from.GetAttempt() != 0 && from.Device == o.Device && from.Attempt >= o.Attempt {
 		return nil, false // the client has seen the rejection, and tries again
 	}
 	return o, false

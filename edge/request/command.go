@@ -21,7 +21,7 @@ type Caller struct {
 	// belongs to the user.
 	Sessionless bool
 
-	Resender *link.Resender // set if the client may send a rejected message again with the same client_id
+	Resender *link.Resender // see link.Act.Resender
 
 	Attributes   string // JSON, from the token
 	Linearizable bool   // a read must see every acknowledged write; it fails if the core node cannot confirm that

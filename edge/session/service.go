@@ -174,14 +174,20 @@ func (sv *Service) caller(s *conn.Socket) request.Caller {
 	return from
 }
 
-// resenderOf returns nil unless a command is a message from the JavaScript SDK, which resends a rejected message with
-// the same client_id when the user asks it to. An application can replace either the SDK's name or its device class.
+var neverResends = &link.Resender{}
+
+// resenderOf returns nil unless a command is a message. The result is empty unless it is from the JavaScript SDK, which
+// resends a rejected message with the same client_id when the user asks it to. An application can replace either the
+// SDK's name or its device class.
 func resenderOf(s *conn.Socket, c *wire.Command) *link.Resender {
 	const year2001 = 1e12 // the SDK's attempts are Unix ms
 	name, class := s.Session.Client, wire.DeviceClass(s.Session.Class)
 	isSDK := name == "muster.js" || name != "" && class == wire.DeviceClass_DEVICE_CLASS_WEB
-	if c.GetSend() == nil || !isSDK || s.Session.Attempt < year2001 {
+	switch {
+	case c.GetSend() == nil:
 		return nil
+	case !isSDK || s.Session.Attempt < year2001:
+		return neverResends
 	}
 	return &link.Resender{Device: link.Mark(s.Session.Device), Attempt: s.Session.Attempt}
 }
