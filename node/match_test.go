@@ -124,7 +124,8 @@ func TestMatchmakingOverSockets(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	cfg := guidePools()
-	cfg.RoomDefaults = append(cfg.RoomDefaults, "party:lobby.group=party", "party:join=everyone")
+	cfg.RoomDefaults = append(cfg.RoomDefaults,
+		"party:lobby.group=party", "party:join=everyone", "arena:unlock=lobby.code")
 	cfg.JWTKey, cfg.APIKey, cfg.RoomEvents = gamersKey, []string{backendKey}, []string{"arena"}
 	n := start(t, cfg)
 	const queue = `"queue.join":{"pool":"ranked","attributes":{"mode":"flag"},"regions":{"eu":20,"mars":1}%s}`
