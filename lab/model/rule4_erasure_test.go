@@ -41,6 +41,11 @@ func (r *run) erase(u *user, withMessages bool) {
 			m.eraseAuthor(u)
 		}
 		r.awaitErased("erasure/rooms", u, r.readRooms)
+		// The occupant of a session that was already disconnected stays until its grace period ends.
+		for _, m := range filter(r.rooms, isCreated) {
+			occupants := func() string { return r.get("/v1/rooms/" + m.id + "/occupants").text }
+			r.awaitErased("erasure/occupants", u, occupants)
+		}
 		r.awaitErased("erasure/contacts", u, func() (text string) {
 			for _, other := range r.users {
 				text += other.reader.call("contacts", object{}).text
