@@ -197,7 +197,7 @@ func init() {
 	addOpenings(
 		opening{"full session", fullSession}, opening{"delayed quit", delayedQuit},
 		opening{"exact input", exactInput}, opening{"declined match", declinedMatch},
-		opening{"switch and back", switchAndBack},
+		opening{"switch and back", switchAndBack}, opening{"scheduled after quit", scheduledAfterQuit},
 	)
 }
 
@@ -230,6 +230,16 @@ func delayedQuit(r *run) {
 	r.repeat(quit)
 	r.must(r.server(bob, "room.join", object{"room": m.id}))
 	r.repeat(refused)
+}
+
+// scheduledAfterQuit makes a message due in a direct room that its author has removed from their list.
+func scheduledAfterQuit(r *run) {
+	ann, m := r.users[0], r.directRoom(r.users[0], r.users[1])
+	r.say(ann, m)
+	later := r.must(r.client(ann, "send", object{"room": m.id, "body": r.mark(), "due": inHours(5)})).args
+	r.client(ann, "room.quit", object{"room": m.id})
+	r.must(r.client(ann, "scheduled", object{"room": m.id, "client_id": later["client_id"], "due": inHours(0)}))
+	r.say(ann, m)
 }
 
 // declinedMatch repeats the commands of matchmaking after their tickets are gone.
