@@ -30,8 +30,9 @@ type Input struct {
 	Rejected *Message // an earlier message of this actor, which its recipient rejected
 	Timer    bool     // the time in Output.Timer or Actor.Deadline has come
 
-	Resumed bool // the input is repeated after Output.Wait
-	Env     any  // what the shard knows that only this kind of actor needs; see EnvOf
+	Resumed   bool // the input is repeated after Output.Wait
+	Postponed bool // set by the actor: the command waits before any of it has been applied
+	Env       any  // what the shard knows that only this kind of actor needs; see EnvOf
 }
 
 // EnvOf returns Input.Env as a *T, or a zero T if the input has none.

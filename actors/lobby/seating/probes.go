@@ -69,7 +69,10 @@ func (ps *Probes) Admit(
 		p = nil
 	}
 	switch {
-	case in.Resumed && p != nil:
+	case in.Postponed && p == nil: // its probe has expired
+		out.Reply = rejectUnsettled()
+		return nil
+	case in.Postponed:
 		return ps.resume(p, in, out)
 	case in.Resumed || len(holders) == 0 && !ps.Unanswered(in.User):
 		return in
@@ -87,7 +90,7 @@ func (ps *Probes) Admit(
 		p.send(out, holders...)
 	}
 	p.waiters++
-	out.Wait = true
+	out.Wait, in.Postponed = true, true
 	return nil
 }
 
@@ -99,12 +102,17 @@ func (ps *Probes) resume(p *probe, in *kernel.Input, out *kernel.Output) *kernel
 		delete(ps.byCaller, in.User)
 	}
 	if p.repeats > maxRepeats {
-		out.Reply = kernel.Reject(core.Busy, "the user is currently joining elsewhere")
+		out.Reply = rejectUnsettled()
 		return nil
 	}
+	in.Postponed = false
 	fresh := *in
 	fresh.Resumed = false
 	return &fresh
+}
+
+func rejectUnsettled() kernel.Reply {
+	return kernel.Reject(core.Busy, "the user is currently joining elsewhere")
 }
 
 // Apply applies the answer of a user's seats actor to a probe. While a switch is in progress, it asks again.
