@@ -128,7 +128,7 @@ func (m *model) owned(now time.Time, in Input) (r result) {
 		r.transfers = append(r.transfers, TransferOut{in.User, NotifyWhen{TTL: ttl, End: in.End, Hidden: m.hidden()}})
 	case Publish:
 		x := m.relation(in.Sender)
-		if in.Sender != "" && x.blockedBy {
+		if _, retry := m.box.ids[sentID{in.Sender, in.ID}]; in.Sender != "" && x.blockedBy && !retry {
 			return result{code: Blocked}
 		}
 		return m.box.publish(now, m.cfg, in, in.Sender != "" && x.blocked, m.isContact)
