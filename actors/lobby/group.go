@@ -97,6 +97,9 @@ func (s *step) requestGroupSeats(wants []seating.Want) kernel.Reply {
 	request := &seating.GroupReservation{First: s.room.Head().Offset == 0, Party: join.GetParty()}
 	request.NeedsBackfill = join != nil && !in.Backend
 	users, r := seats.RequestSeats(wants, request, in.User, join.GetSwitch() || create.GetSwitch())
+	for _, update := range seats.Holdings {
+		update.Hold.ByOther = update.Hold.Switch && update.User != in.User && !in.Backend
+	}
 	s.room.rejections.Clear(users)
 	s.chat.Out.Wait = r.OK() && slices.ContainsFunc(wants, func(w seating.Want) bool { return seats.IsPending(w.User) })
 	return s.annotateFull(r)

@@ -134,6 +134,47 @@ func TestReadyDeadline(t *testing.T) {
 	})
 }
 
+func TestReadyDeadlineWaitsWhileNoGameCanStart(t *testing.T) {
+	t.Run("an opponent is missing", func(t *testing.T) {
+		w := pool("backfill=on ready_ms=20000")
+		room := w.joinMatch(t, "ann", "bob")
+		w.want(t, core.OK, "bob", room, quit)
+		w.pass(time.Minute)
+		w.wantSeats(t, room, "ann:red")
+		w.joinMatch(t, "cid")
+		w.want(t, core.OK, "cid", room, getReady)
+		w.pass(20 * time.Second)
+		w.wantSeats(t, room, "cid:blue")
+	})
+	t.Run("the lobby is closed", func(t *testing.T) {
+		w := pool("ready_ms=20000")
+		room := w.joinMatch(t, "ann", "bob")
+		w.want(t, core.OK, "", room, `{"room.set":{"settings":{"closed":true}}}`)
+		w.pass(time.Minute)
+		w.want(t, core.OK, "", room, `{"room.set":{"settings":{"closed":false}}}`)
+		w.pass(19 * time.Second)
+		w.wantSeats(t, room, "ann:red bob:red")
+		w.pass(time.Second)
+		w.wantPhase(t, room, "")
+	})
+}
+
+func TestPartyCannotPullAPlayerOutOfARunningMatch(t *testing.T) {
+	const together = `{"room.join":{"party":"party:p","switch":true}}`
+	w := pool("")
+	w.open(t, "party:p", "ann", "bob")
+	w.open(t, "game:other", "ann")
+	room := w.joinMatch(t, "bob", "cid")
+	w.want(t, core.OK, "bob", room, getReady)
+	w.want(t, core.OK, "cid", room, getReady)
+	w.pass(6 * time.Second)
+	w.want(t, core.Elsewhere, "ann", "game:other", together)
+	w.wantSeats(t, room, "bob:red cid:red")
+	w.want(t, core.OK, "", room, endGame)
+	w.want(t, core.OK, "ann", "game:other", together)
+	w.wantSeats(t, room, "cid:red")
+}
+
 func TestLaunchDescribesTheMatch(t *testing.T) {
 	w := pool("max=4 team=red team=blue near=rating:600 equal=mode client=mode region=eu")
 	w.hook = true

@@ -126,8 +126,9 @@ func (s *seatsStep) findHold(update hold) (hold, bool) {
 }
 
 func (s *seatsStep) handleRequested(h hold) {
+	inMatch := func(rival hold) bool { return rival.Running && rival.Pool != "" } // only the player can abandon it
 	switch rivals := s.competitors(h); {
-	case len(rivals) >= int(h.Max) && !h.Switch:
+	case len(rivals) >= int(h.Max) && (!h.Switch || h.ByOther && slices.ContainsFunc(rivals, inMatch)):
 		s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_ELSEWHERE, Holder: rivals[0].holder})
 	case len(rivals)-len(taken(rivals)) >= int(h.Max):
 		s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_BUSY})

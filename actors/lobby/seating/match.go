@@ -128,14 +128,13 @@ func (l *Lobby) hasReadyDeadline() bool {
 }
 
 // settleReadyDeadlines gives each player of a match one deadline. Getting ready does not clear it, so a player cannot
-// delay the game by stopping the countdown again and again.
+// delay the game by stopping the countdown again and again. There is none while getting ready could not start a game.
 func (s *Step) settleReadyDeadlines() {
 	if s.head.Rules.GetReadyMs() == 0 {
 		return
 	}
-	wrong := func(user string, seat *Seat) bool {
-		return (seat.Shown.ReadyBy != 0) != (s.hasReadyDeadline() && s.isPlayer(user))
-	}
+	applies := s.hasReadyDeadline() && !s.Closed && (s.head.Backfill == nil || !s.shortHanded())
+	wrong := func(user string, seat *Seat) bool { return (seat.Shown.ReadyBy != 0) != (applies && s.isPlayer(user)) }
 	for _, user := range s.usersWith(wrong) {
 		if shown := s.seats[user].Shown; shown.ReadyBy == 0 {
 			shown.ReadyBy = uint64(s.Now + s.head.Rules.ReadyMs)
@@ -156,6 +155,10 @@ func (s *Step) restartReadyDeadline(user string) {
 
 // MatchFailed reports whether a match with a ready deadline has lost a player whom its pool does not replace.
 func (s *Step) MatchFailed() bool {
-	return s.hasReadyDeadline() && s.head.Backfill == nil && !s.Running() &&
-		s.lacksPlayers(func(user string) bool { return s.seats[user].Shown.Type != wire.Spectator })
+	return s.hasReadyDeadline() && s.head.Backfill == nil && !s.Running() && s.shortHanded()
+}
+
+// shortHanded reports whether a match needs a replacement who has no seat yet.
+func (s *Step) shortHanded() bool {
+	return s.lacksPlayers(func(user string) bool { return s.seats[user].Shown.Type != wire.Spectator })
 }

@@ -192,16 +192,17 @@ type Holding struct {
 	Stage         Holding_Stage          `protobuf:"varint,1,opt,name=stage,proto3,enum=muster.lobby.Holding_Stage" json:"stage,omitempty"`
 	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // identifies the reservation; never reused
 	Group         string                 `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
-	Max           uint32                 `protobuf:"varint,4,opt,name=max,proto3" json:"max,omitempty"`            // how many the user may have in the group
-	Switch        bool                   `protobuf:"varint,5,opt,name=switch,proto3" json:"switch,omitempty"`      // release another one to make room for this one
-	Ticket        *wire.Ticket           `protobuf:"bytes,6,opt,name=ticket,proto3" json:"ticket,omitempty"`       // absent for a seat
-	Order         uint64                 `protobuf:"varint,7,opt,name=order,proto3" json:"order,omitempty"`        // only in the stored row: the order among the user's holdings
-	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`        // only in the stored row of a party's seat: the party was sent PLAYS
-	Attended      bool                   `protobuf:"varint,90,opt,name=attended,proto3" json:"attended,omitempty"` // for a ticket: it needs its users to be connected
-	Running       bool                   `protobuf:"varint,91,opt,name=running,proto3" json:"running,omitempty"`   // for a seat: the user is a player in a game that is being launched or played
-	Pool          string                 `protobuf:"bytes,92,opt,name=pool,proto3" json:"pool,omitempty"`          // for a seat: the pool whose match had reserved it
-	Recheck       bool                   `protobuf:"varint,93,opt,name=recheck,proto3" json:"recheck,omitempty"`   // for a ticket: send the current Pause, and no push
-	Paused        string                 `protobuf:"bytes,94,opt,name=paused,proto3" json:"paused,omitempty"`      // only in the stored row of a ticket: the cause in the last Pause
+	Max           uint32                 `protobuf:"varint,4,opt,name=max,proto3" json:"max,omitempty"`                         // how many the user may have in the group
+	Switch        bool                   `protobuf:"varint,5,opt,name=switch,proto3" json:"switch,omitempty"`                   // release another one to make room for this one
+	Ticket        *wire.Ticket           `protobuf:"bytes,6,opt,name=ticket,proto3" json:"ticket,omitempty"`                    // absent for a seat
+	Order         uint64                 `protobuf:"varint,7,opt,name=order,proto3" json:"order,omitempty"`                     // only in the stored row: the order among the user's holdings
+	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`                     // only in the stored row of a party's seat: the party was sent PLAYS
+	Attended      bool                   `protobuf:"varint,90,opt,name=attended,proto3" json:"attended,omitempty"`              // for a ticket: it needs its users to be connected
+	Running       bool                   `protobuf:"varint,91,opt,name=running,proto3" json:"running,omitempty"`                // for a seat: the user is a player in a game that is being launched or played
+	Pool          string                 `protobuf:"bytes,92,opt,name=pool,proto3" json:"pool,omitempty"`                       // for a seat: the pool whose match had reserved it
+	Recheck       bool                   `protobuf:"varint,93,opt,name=recheck,proto3" json:"recheck,omitempty"`                // for a ticket: send the current Pause, and no push
+	Paused        string                 `protobuf:"bytes,94,opt,name=paused,proto3" json:"paused,omitempty"`                   // only in the stored row of a ticket: the cause in the last Pause
+	ByOther       bool                   `protobuf:"varint,95,opt,name=by_other,json=byOther,proto3" json:"by_other,omitempty"` // for a seat: another user's client has requested it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -325,6 +326,13 @@ func (x *Holding) GetPaused() string {
 		return x.Paused
 	}
 	return ""
+}
+
+func (x *Holding) GetByOther() bool {
+	if x != nil {
+		return x.ByOther
+	}
+	return false
 }
 
 // Verdict is a seats actor's decision about a holding.
@@ -1604,7 +1612,7 @@ var File_actors_lobby_seating_messages_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\n" +
-	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\x95\x03\n" +
+	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\xb0\x03\n" +
 	"\aHolding\x121\n" +
 	"\x05stage\x18\x01 \x01(\x0e2\x1b.muster.lobby.Holding.StageR\x05stage\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
@@ -1618,7 +1626,8 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\arunning\x18[ \x01(\bR\arunning\x12\x12\n" +
 	"\x04pool\x18\\ \x01(\tR\x04pool\x12\x18\n" +
 	"\arecheck\x18] \x01(\bR\arecheck\x12\x16\n" +
-	"\x06paused\x18^ \x01(\tR\x06paused\",\n" +
+	"\x06paused\x18^ \x01(\tR\x06paused\x12\x19\n" +
+	"\bby_other\x18_ \x01(\bR\abyOther\",\n" +
 	"\x05Stage\x12\r\n" +
 	"\tREQUESTED\x10\x00\x12\t\n" +
 	"\x05TAKEN\x10\x01\x12\t\n" +
