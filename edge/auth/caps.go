@@ -53,15 +53,20 @@ func grants(granted, method string) bool {
 	return granted == method
 }
 
+var commandNames = sync.OnceValue(wire.Methods)
+
 // checkCap says why a cap grants nothing; nil: it grants something.
 func checkCap(granted string) error {
-	for _, method := range wire.Methods() {
+	if granted == "*" || wire.SpecOf(granted) != nil { // this runs for every cap of every connect
+		return nil
+	}
+	for _, method := range commandNames() {
 		if grants(granted, method) {
 			return nil
 		}
 	}
 	return fmt.Errorf("caps: %.64q is not a protocol method; use *, %s, or a family such as room.*",
-		granted, strings.Join(wire.Methods(), ", "))
+		granted, strings.Join(commandNames(), ", "))
 }
 
 // strangers are unknown caps that were logged: each once, as they come with every token.
