@@ -168,6 +168,9 @@ func keptOf(path string, answer map[string]any, but []string) map[string]any {
 		}
 		return kept
 	}
+	if lobby, ok := answer["lobby"].(map[string]any); ok {
+		delete(lobby, "waiting_for") // no recorded release has it
+	}
 	list, _ := answer["conversations"].([]any)
 	for _, object := range append(list, answer) {
 		for _, name := range but {
