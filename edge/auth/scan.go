@@ -3,7 +3,6 @@ package auth
 import (
 	"encoding/json"
 	"errors"
-	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -100,13 +99,25 @@ func text(raw []byte) (string, error) {
 
 // texts decodes a JSON list of strings. Pointers tell null from the empty string.
 func texts(raw []byte) ([]string, error) {
-	var list []*string
-	if raw[0] != '[' || json.Unmarshal(raw, &list) != nil || slices.Contains(list, nil) {
-		return nil, errors.New("not a list of strings")
+	if raw[0] != '[' {
+		return nil, errNotStrings
 	}
-	texts := make([]string, len(list))
-	for i, s := range list {
-		texts[i] = *s
+	list := make([]string, 0, 8)
+	for i := space(raw, 1); raw[i] != ']'; { // members has validated raw
+		if raw[i] != '"' {
+			return nil, errNotStrings
+		}
+		end := skipString(raw, i)
+		item, err := text(raw[i:end])
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, item)
+		if i = space(raw, end); raw[i] == ',' {
+			i = space(raw, i+1)
+		}
 	}
-	return texts, nil
+	return list, nil
 }
+
+var errNotStrings = errors.New("not a list of strings")
