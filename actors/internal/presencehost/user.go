@@ -240,6 +240,9 @@ func (u *user) linger(now time.Time) bool {
 func (u *user) execute(
 	in presence.Input, act *link.Act, attempt *presence.Attempt, now time.Time,
 ) (out presence.Output, rejection []row.Write) {
+	if _, publishes := in.(presence.Publish); act == nil && !publishes { // most inputs have no client ID
+		return u.state.Step(now, in), nil
+	}
 	outcomes, applied := &u.host.storage.Outcomes, attempt != nil && attempt.Known != nil
 	request := shard.Request{To: u.Name(), Caller: u.Key.User, ID: shard.RequestID(act), Content: act}
 	if p, ok := in.(presence.Publish); ok {
