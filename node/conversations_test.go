@@ -172,8 +172,9 @@ func TestDirectRoom(t *testing.T) {
 	ann, bob := dialRaw(t, n, "ann", "phone"), dialRaw(t, n, "bob", "phone")
 	ann.say(`{"id":2,"send":{"user":"bob","client_id":"` + newID() + `","body":"hi"}}`)
 	ann.until(`"id":2`, `"offset":2`)
-	// the message may have come before bob could be told of it
-	bob.until(`"conversations"`, `"user":"ann"`, `"unread":1`)
+	bob.until(`"conversations"`, `"user":"ann"`) // with the message, or before it
+	bob.say(`{"id":9,"conversations":{}}`)
+	bob.until(`"id":9`, `"user":"ann"`, `"unread":1`)
 	bob.say(`{"id":2,"block":{"add":["ann"]}}`)
 	bob.until(`"id":2`)
 	bob.say(`{"id":3,"history":{"user":"ann"}}`)
