@@ -147,7 +147,7 @@ sim:
 
 ## model: random steps through all features, checked against the rules that hold across them, for MODEL
 model: build
-	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -timeout 0 -count=1 -v ./lab/model -run TestCampaign -duration $(MODEL)
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 0 -count=1 -v ./lab/model -run TestCampaign -duration $(MODEL)
 
 ## kill: kill -9 under durable load, KILLS times; then torn writes
 kill:
@@ -194,8 +194,8 @@ soak: build
 lint:
 	@out=$$(gofmt -l $$(git ls-files '*.go' | grep -v '\.pb\.go$$')); \
 	  if [ -n "$$out" ]; then echo "not formatted:"; echo "$$out"; exit 1; fi
-	$(GO) vet -tags history ./...
-	$(GO) tool staticcheck -tags history ./...
+	$(GO) vet -tags history,campaign ./...
+	$(GO) tool staticcheck -tags history,campaign ./...
 
 ## proto: regenerates what the schemas generate; the result is committed
 proto:

@@ -15,13 +15,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"muster/clients/wire"
 	"muster/cluster/injected"
 	"muster/lab/testkit"
 )
 
 var (
-	duration    = flag.Duration("duration", 0, "run TestCampaign for this long")
 	survey      = flag.Bool("survey", false, "continue after violations, and list them by check")
 	traceLength = flag.Int("trace", 25, "the number of steps to print before a violation")
 )
@@ -80,27 +78,6 @@ func TestModel(t *testing.T) {
 	results := &results{confirm: brief}
 	results.playAll(t, startCluster(t), scenarios(from, to, brief))
 	results.report(t)
-}
-
-// TestCampaign plays new seeds until its time is up, on a new cluster for every 50.
-func TestCampaign(t *testing.T) {
-	if *duration == 0 {
-		t.Skip("`make model` runs it")
-	}
-	const batch = 50
-	results := &results{}
-	seed, _, _ := injected.Seeds(t, 1)
-	for end := time.Now().Add(*duration); time.Now().Before(end) && (*survey || !t.Failed()); seed += batch {
-		t.Run(fmt.Sprint("from_", seed), func(t *testing.T) {
-			results.playAll(t, startCluster(t), scenarios(seed, seed+batch-1, false))
-		})
-	}
-	results.report(t)
-	for _, method := range wire.Methods() {
-		if !results.succeeded[method] {
-			t.Errorf("%s never succeeded: its generator does not reach a state in which it is valid", method)
-		}
-	}
 }
 
 // results collects the outcome of runs.
