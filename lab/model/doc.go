@@ -21,6 +21,7 @@
 // # Files
 //
 //	model_test.go, run_test.go         the tests and their report; one step
+//	campaign_test.go                   the long run of `make model`
 //	bugs_test.go                       an injected bug for each rule
 //	random_test.go                     choosing steps, and helpers for generators and openings
 //	commands_users_test.go, commands_rooms_test.go, commands_messages_test.go, commands_lobbies_test.go
