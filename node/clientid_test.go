@@ -63,7 +63,12 @@ var lateRetries = map[string]lateRetry{
 	"queue.leave": {
 		setup: []string{`queue.join {"pool":"duel"}`},
 		http:  `DELETE /v1/pools/duel/tickets?user=$U&client_id=$ID `, client: `{"pool":"duel","client_id":"$ID"}`,
-		undo: `queue.join {"pool":"duel"}`, probe: `lobby.mine {}`, effect: `"lobby.mine":{}`,
+		undo: `queue.join {"pool":"duel"}`, probe: `lobby.mine {}`, effect: `"lobby.mine":{"ended":`,
+	},
+	"status": {
+		http:   `POST /v1/users/$U/status {"text":"at lunch","client_id":"$ID"}`,
+		client: `{"text":"at lunch","client_id":"$ID"}`,
+		undo:   `status {"state":"online"}`, probe: `GET /v1/explain/$U `, effect: `"id":"manual"`,
 	},
 }
 

@@ -175,7 +175,7 @@ func TestMatchmakingOverSockets(t *testing.T) {
 			t.Errorf("%v; the teams of %s are %v", m, room, teams)
 		}
 	}
-	bob.want(fmt.Sprintf(`{"seats":[{"room":%q,"group":"party"},{"room":%q,"group":"game"}]}`, party, room),
+	bob.want(fmt.Sprintf(`{"seats":[{"room":%q,"group":"party"},{"room":%q,"group":"game"}],"ended":`, party, room),
 		`"lobby.mine":{}`)
 	untilAnswered(ctx, t, n, "GET", "/metrics", `muster_tickets_total{change="joined"} 9\n`)
 

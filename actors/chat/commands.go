@@ -122,7 +122,25 @@ func (s *Step) Execute() kernel.Reply {
 	if r := s.Authorize(me, s.command.access, s.command.rules...); !r.OK() {
 		return r
 	}
+	if refersToLostEntry(s) {
+		return kernel.Reject(core.NotFound, "epoch: the message was lost with part of the room's history")
+	}
 	return handleWithinQuota(s, me)
+}
+
+// refersToLostEntry reports whether the command names an offset of an earlier epoch that the current log does not
+// share with it.
+func refersToLostEntry(s *Step) bool {
+	seen, _ := wire.ParseEpoch(s.In.Command.Epoch)
+	if seen == 0 || seen == s.room.Epoch() {
+		return false
+	}
+	offset := s.In.Command.GetSend().GetReplyTo()
+	if m, ok := s.Request().(interface{ GetOffset() uint64 }); ok {
+		offset = m.GetOffset()
+	}
+	sameRoom := int64(seen>>16) == s.head.CreatedAt
+	return offset > s.head.Began || offset != 0 && !sameRoom
 }
 
 // Authorize returns the first rejection from an access check and some rules.

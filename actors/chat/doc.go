@@ -5,7 +5,8 @@
 //
 // Offsets are dense. Every change that members are notified of is an entry, so a client that sees the last offset knows
 // whether it has missed one. A message is stored once, in its current form; an edit or a deletion is an entry that
-// refers to it. A log's epoch only increases. It combines the room's creation time with its shard's generation.
+// refers to it. Any other change to earlier entries must call Step.Invalidate, so that clients fetch them again.
+// A log's epoch only increases. It combines the room's creation time with its shard's generation.
 //
 // # Commands and gates
 //

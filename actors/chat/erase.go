@@ -39,10 +39,12 @@ func (s *Step) eraseUser(user string, bodies bool) {
 			removeAuthor(e.Message)
 		}
 		s.Write(schema.EntryRow(m.LastNamed), e)
+		s.Invalidate(m.LastNamed)
 		searchFrom(previous)
 		return previous
 	})
 	walkChain(s.Rows, &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
+		s.Invalidate(m.LastEntry)
 		removeAuthor(e.Message)
 		if dropPrivateContent(s, e); e.OnlyFor != "" {
 			blankHiddenEntry(s, e)
@@ -100,6 +102,7 @@ func searchLog(s *Step, user string, m *schema.Member, bodies bool, budget int) 
 		if searches -= cost; changed {
 			s.head.Bytes, budget = s.head.Bytes-min(s.head.Bytes, size)+e.Size(), budget-cost
 			s.Write(at, e)
+			s.Invalidate(at.Offset)
 		}
 	}
 	m.EraseFrom = 0
@@ -154,6 +157,7 @@ func (s *Step) removeAnonymously(user string, m *schema.Member, bodies bool) {
 	published := schema.Placeholder(stored)
 	published.Members, published.Lobby = changes, status
 	s.publishInstead(published)
+	s.Invalidate(0) // the stored entry does not tell who has left
 }
 
 // walkChain visits linked entries, starting at *at, until the budget is spent. visit returns the previous offset.

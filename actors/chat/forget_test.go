@@ -43,7 +43,7 @@ func TestErasedAuthor(t *testing.T) {
 			left++
 		}
 	}
-	if rounds < 2 || logged != 1 || ann != each || left != 0 {
+	if rounds < 2 || logged != rounds || ann != each || left != 0 {
 		t.Errorf("after %d rounds %d of ann's are there, and %d rows know bob", rounds, ann, left)
 	}
 }

@@ -80,6 +80,9 @@ func (r *Room) summarize(user string, m *schema.Member, rows core.Rows) *wire.Co
 	if c.Acked == m.Since && r.hasEarlierMessages(m) {
 		c.Acked = receipt.GetConfirmedDelivered()
 	}
+	if first := max(h.First, r.firstReadable(m)); first > 1 {
+		c.First = first
+	}
 	c.Last, c.At = r.lastMessage(m, rows)
 	return c
 }

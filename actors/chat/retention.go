@@ -7,6 +7,7 @@ import (
 
 	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/clients/wire"
 )
 
 // The number of entries that one step trims: on a timer, and while it appends a message.
@@ -31,6 +32,11 @@ func (r *Room) trimTime(writtenAt int64) int64 { return writtenAt + r.keepMs() +
 // if the log is empty.
 func (s *Step) trimLog(n uint64) (next int64) {
 	h, first := s.head, s.head.First
+	defer func() {
+		if h.First > first {
+			s.publishFirst(h.First)
+		}
+	}()
 	for at, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(first), schema.EntryRow(h.Offset)) {
 		switch writtenAt := int64(e.Message.At); {
 		case writtenAt+s.room.keepMs() > s.Now && h.Bytes <= s.room.keepBytes():
@@ -43,6 +49,12 @@ func (s *Step) trimLog(n uint64) (next int64) {
 		h.First, h.Trimmed, h.Bytes = at.Offset+1, e.Message.Count, h.Bytes-min(h.Bytes, e.Size())
 	}
 	return 0
+}
+
+// publishFirst notifies some users, or all subscribers if there are none, that the log now starts at an offset for
+// them. A client that misses the push learns the same from the next page of history or state of the conversation.
+func (s *Step) publishFirst(first uint64, users ...string) {
+	s.publish(&wire.Push{Trimmed: []*wire.Trimmed{{Room: s.room.id, First: first}}}, users...)
 }
 
 // enforceKeepBytes is the gate for the size of the log. It counts the real size of every entry that the step has

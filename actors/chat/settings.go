@@ -81,8 +81,12 @@ func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 
 // changeSettings applies a change to an existing room, starts the work that follows from it, and returns it as applied.
 func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
-	wasClosed := s.room.settings.GetClosed()
+	wasClosed, hidHistory := s.room.settings.GetClosed(), s.room.hidesEarlierHistory()
 	change = s.applySettings(change)
+	if hidHistory != s.room.hidesEarlierHistory() {
+		s.Invalidate(1)
+		s.Invalidate(s.head.Offset)
+	}
 	s.Effects.RevokedAll = change.Enter != ""
 	if change.KeepMs != nil || change.KeepBytes != nil {
 		s.head.MaintenanceAt = s.Now + 1

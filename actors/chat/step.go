@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -66,6 +67,7 @@ type Step struct {
 	keepRejection bool              // see KeepRejection
 	fetchRequired bool              // not all subscribers may see the new entries
 	pendingNotice *schema.Entry     // see notice
+	reload        *wire.Reload      // see Invalidate
 	firstPublish  [1]kernel.Publish // saves an allocation in most steps
 }
 
@@ -93,6 +95,9 @@ func (s *Step) Run() {
 		for _, v := range notice.Views {
 			proto.Merge(e.EnsureView(v.Member), v)
 		}
+	}
+	if s.reload != nil && s.room.Exists() {
+		logReload(s)
 	}
 }
 
@@ -162,7 +167,7 @@ func (r *currentRows) Each(from, to core.Row, visit func(core.Row, func(proto.Me
 }
 
 // publish sends a push after the step's entries: to the given users, or to all subscribers if there are none. Edge
-// nodes pass only entries, casts and chunks to all subscribers, and drop other pushes.
+// nodes pass only entries, trims, casts and chunks to all subscribers, and drop other pushes.
 func (s *Step) publish(p *wire.Push, users ...string) {
 	s.Out.Publishes = append(s.Out.Publishes, kernel.Publish{Users: users, Push: p})
 }
@@ -204,6 +209,31 @@ func (s *Step) notice() *schema.Entry {
 		s.pendingNotice = &schema.Entry{Message: &wire.RoomMessage{}}
 	}
 	return s.pendingNotice
+}
+
+// Invalidate makes clients fetch an entry again, together with the room's state, members and pins. Call it for every
+// change that no entry describes, with the offset of the changed entry, or with 0 if there is none.
+func (s *Step) Invalidate(offset uint64) {
+	if s.reload == nil {
+		s.reload = &wire.Reload{}
+	}
+	if offset != 0 {
+		s.reload.From, s.reload.To = min(cmp.Or(s.reload.From, offset), offset), max(s.reload.To, offset)
+	}
+}
+
+// logReload puts the invalidated range on the step's last entry, which it appends if there is none. Because the range
+// is in the log, it also reaches the clients that are offline now.
+func logReload(s *Step) {
+	if len(s.Effects.Entries) == 0 {
+		s.appendAnonymous(&wire.RoomMessage{})
+	}
+	s.Effects.Entries[len(s.Effects.Entries)-1].Reload = s.reload
+	for _, p := range s.Out.Writes {
+		if e, ok := p.Value.(*schema.Entry); ok && p.Offset == s.head.Offset {
+			e.Message.Reload = s.reload
+		}
+	}
 }
 
 // skipEvery is the number of an author's entries between the targets of Entry.Skip.

@@ -79,17 +79,17 @@ func (l *list) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel
 	_, membership := m.GetWhat().(*schema.Message_Member)
 	switch {
 	case c.GetSend() != nil: // it deduplicates itself
-		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.handleSend(in) })
+		out.Reply = l.withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.handleSend(in) })
 	case c != nil:
 		out.Reply = kernel.Deduplicate(now.UnixMilli(), in, rows, &out,
 			func(*kernel.DedupeRecord) kernel.Reply { return l.handleCommand(now, in, rows, &out) },
-			func(*kernel.DedupeRecord) kernel.Reply { return kernel.Reply{} })
+			func(*kernel.DedupeRecord) kernel.Reply { return l.answerRetry(now, c, rows, &out) })
 	case in.Timer:
-		out.Reply = withSchedule(now, rows, &out, (*schedule).sendDue)
+		out.Reply = l.withSchedule(now, rows, &out, (*schedule).sendDue)
 	case m.GetFailed() != nil && int64(m.GetFailed().Message.Send.Due) < kernel.EnvOf[Env](in).ErasedAt:
 		// The message was on its way back when its author was erased.
 	case m.GetFailed() != nil:
-		out.Reply = withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
+		out.Reply = l.withSchedule(now, rows, &out, func(s *schedule) kernel.Reply { return s.add(m.GetFailed()) })
 	case membership:
 		out.Reply = l.updateMembership(now, in, m, rows, &out)
 	default:
@@ -105,9 +105,17 @@ func (l *list) handleCommand(now time.Time, in *kernel.Input, rows core.Rows, ou
 	case c.GetConversation() != nil:
 		return l.changeSettings(c.GetConversation(), rows, out)
 	case c.GetScheduled() != nil:
-		return withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.handleScheduled(in) })
+		return l.withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.handleScheduled(in) })
 	}
 	return kernel.Reject(core.BadRequest, "unknown command")
+}
+
+// answerRetry answers a command that has already been applied.
+func (l *list) answerRetry(now time.Time, c *wire.Command, rows core.Rows, out *kernel.Output) kernel.Reply {
+	if m := c.GetScheduled(); m != nil {
+		return l.withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.page(m) })
+	}
+	return kernel.Reply{}
 }
 
 // listConversations returns the rooms with the user's settings. The edge node gets the rest from each room.

@@ -32,12 +32,16 @@ type schedule struct {
 	rows     core.Rows
 	out      *kernel.Output
 	messages []*schema.Scheduled
+	changed  []string // the rooms of the messages that were added or removed
 }
 
 func scheduledRow(clientID string) core.Row { return core.Row{Kind: OfScheduled, ID: clientID} }
 
-// withSchedule loads the scheduled messages, calls handle, and sets the timer for the earliest remaining message.
-func withSchedule(now time.Time, rows core.Rows, out *kernel.Output, handle func(*schedule) kernel.Reply) kernel.Reply {
+// withSchedule loads the scheduled messages, calls handle, and sets the timer for the earliest remaining message. It
+// notifies the user's devices of any change.
+func (l *list) withSchedule(
+	now time.Time, rows core.Rows, out *kernel.Output, handle func(*schedule) kernel.Reply,
+) kernel.Reply {
 	s := &schedule{now: now.UnixMilli(), rows: rows, out: out}
 	for _, m := range core.Scan[schema.Scheduled](rows, scheduledRow(""), scheduledRow("\xff")) {
 		s.messages = append(s.messages, m)
@@ -48,6 +52,10 @@ func withSchedule(now time.Time, rows core.Rows, out *kernel.Output, handle func
 		if out.Timer.Cancel = before; next != 0 {
 			out.Timer.At = max(next, s.now+1)
 		}
+	}
+	for _, room := range chat.SortedSet(s.changed) { // one push for each, because a token can be restricted to rooms
+		push := &wire.Push{Scheduled: []string{room}}
+		out.Publishes = append(out.Publishes, kernel.Publish{Users: []string{l.user}, Push: push})
 	}
 	return reply
 }
@@ -67,13 +75,14 @@ func (s *schedule) sortByDue() int64 {
 }
 
 func (s *schedule) add(m *schema.Scheduled) kernel.Reply {
-	s.messages = append(s.messages, m)
+	s.messages, s.changed = append(s.messages, m), append(s.changed, m.Message.Send.Room)
 	s.out.Writes = append(s.out.Writes, core.Put{Row: scheduledRow(m.Message.Send.ClientId), Value: m})
 	return kernel.Reply{}
 }
 
 func (s *schedule) remove(m *schema.Scheduled) {
 	s.messages = slices.DeleteFunc(s.messages, func(other *schema.Scheduled) bool { return other == m })
+	s.changed = append(s.changed, m.Message.Send.Room)
 	s.out.Writes = append(s.out.Writes, core.Put{Row: scheduledRow(m.Message.Send.ClientId)})
 }
 
@@ -115,8 +124,7 @@ func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
 	i := slices.IndexFunc(s.messages, func(other *schema.Scheduled) bool {
 		return other.Message.Send.ClientId == m.ClientId && other.Message.Send.Room == m.Room
 	})
-	afterDue, afterID, validCursor := parseCursor(m.After)
-	switch {
+	switch _, _, validCursor := parseCursor(m.After); {
 	case !validCursor:
 		return kernel.Reject(core.BadRequest, "scheduled.after: must be the next value of an earlier page")
 	case m.ClientId == "":
@@ -135,6 +143,12 @@ func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
 		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send}, Backend: in.Backend})
 		s.sortByDue()
 	}
+	return s.page(m)
+}
+
+// page lists the scheduled messages that a command asks for.
+func (s *schedule) page(m *wire.Scheduled) kernel.Reply {
+	afterDue, afterID, _ := parseCursor(m.After)
 	// Clients from before paging send neither field, and would take one page for the whole list.
 	reply, paged, bytes := &wire.ScheduledReply{}, m.Limit != 0 || m.After != "", 0
 	for _, other := range s.messages {

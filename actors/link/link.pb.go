@@ -1857,6 +1857,7 @@ type Act struct {
 	SessionFull      bool         `protobuf:"varint,82,opt,name=session_full,json=sessionFull,proto3" json:"session_full,omitempty"`                // the caller's session cannot enter the room, so a lobby must not seat them
 	Resender         *Resender    `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
 	Sessionless      bool         `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
+	Cancel           bool         `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied; an older core node executes it
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -2224,6 +2225,13 @@ func (x *Act) GetResender() *Resender {
 func (x *Act) GetSessionless() bool {
 	if x != nil {
 		return x.Sessionless
+	}
+	return false
+}
+
+func (x *Act) GetCancel() bool {
+	if x != nil {
+		return x.Cancel
 	}
 	return false
 }
@@ -10102,7 +10110,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xd3\v\n" +
+	"\t_inactive\"\xec\v\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -10149,7 +10157,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\ridempotent_id\x18Q \x01(\fR\fidempotentId\x12!\n" +
 	"\fsession_full\x18R \x01(\bR\vsessionFull\x121\n" +
 	"\bresender\x18S \x01(\v2\x15.muster.link.ResenderR\bresender\x12 \n" +
-	"\vsessionless\x18Z \x01(\bR\vsessionlessB\x06\n" +
+	"\vsessionless\x18Z \x01(\bR\vsessionless\x12\x17\n" +
+	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancelB\x06\n" +
 	"\x04what\"u\n" +
 	"\x04Veto\x12,\n" +
 	"\acommand\x18\x01 \x01(\v2\x12.muster.v1.CommandR\acommand\x12%\n" +

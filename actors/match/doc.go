@@ -16,7 +16,7 @@
 //
 // # Reading order
 //
-//	seats.go                the seats actor
+//	seats.go, ended.go      the seats actor; the tickets that it remembers after their end
 //	queue.go, match.proto   the queue and its rows
 //	list.go, status.go      the tickets in memory; a pool's length and expected wait
 //	scan.go                 the periodic pass that expires and matches tickets

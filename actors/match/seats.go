@@ -71,12 +71,15 @@ func listHolds(rows core.Rows) *wire.LobbyMineReply {
 func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
 	u.Touch(now, in)
 	m, _ := in.Message.(*seating.Message)
-	s, update := &seatsStep{user: u.user, all: holdsOf(rows), out: &out}, hold{m.GetHold(), in.From}
+	s := &seatsStep{user: u.user, now: now.UnixMilli(), rows: rows, all: holdsOf(rows), out: &out}
+	update := hold{m.GetHold(), in.From}
 	out.Effects, s.blocks = &s.effects, kernel.EnvOf[SeatsEnv](in).Blocks
 	switch {
 	case in.Command != nil:
 		out.Wait = len(taken(s.all)) < len(s.all) // the join for a granted hold may already have been answered
-		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: listHolds(rows)}}
+		mine := listHolds(rows)
+		mine.Ended = s.listEnded(mine.Tickets)
+		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: mine}}
 	case m.GetBlocksChanged():
 		s.updateBlocks()
 	case m.GetErased():
@@ -99,7 +102,10 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 // seatsStep is a seats actor while it handles one input.
 type seatsStep struct {
 	user    string
+	now     int64 // Unix ms
+	rows    core.Rows
 	all     []hold
+	ended   *Ended // the row of this hour, once the step has changed it
 	out     *kernel.Output
 	effects Effects
 	blocks  func() (blocked, blockedBy []string) // may be nil
@@ -155,6 +161,7 @@ func (s *seatsStep) handleTaken(update hold) {
 		old := taken(rivals)
 		for _, o := range old[:min(len(old), max(0, len(rivals)+1-int(h.Max)))] {
 			s.deleteHold(o)
+			s.recordEnded(o.Ticket, replaced)
 			s.sendVerdict(o, &seating.Verdict{What: seating.Verdict_REPLACED})
 		}
 	}
@@ -184,6 +191,7 @@ func (s *seatsStep) checkLimit(h hold) {
 func (s *seatsStep) handleFreed(update hold) {
 	if h, known := s.findHold(update); known {
 		s.deleteHold(h)
+		s.recordEnded(update.Ticket, update.Ticket.GetReason())
 	}
 	s.publishTicket(update.Ticket)
 	for _, h := range s.all {

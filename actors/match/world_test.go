@@ -319,8 +319,11 @@ func (w *world) wantSeats(t *testing.T, room, want string) {
 	}
 }
 
+// rowsOf returns the rows of a user's seats actor, except for those that expire by themselves.
 func (w *world) rowsOf(user string) actorstest.Table {
-	return w.actor(name{seating.SeatsKind, user}).rows
+	rows := maps.Clone(w.actor(name{seating.SeatsKind, user}).rows)
+	maps.DeleteFunc(rows, func(at core.Row, _ []byte) bool { return at.Kind == kernel.OfDedupe })
+	return rows
 }
 
 // ticket is what a user was pushed last.

@@ -219,6 +219,12 @@ type Attempt struct {
 	Known  *Known // the ID's committed dedupe row; nil if there is none
 }
 
+// Applied reports whether a user has applied a sender's client ID, even if that is not committed yet. stored is the
+// ID's committed dedupe row, or nil.
+func Applied(u *User, sender string, id ID, stored *Known) bool {
+	return u.known(sender, id, stored) != nil
+}
+
 // StepOnce is Step for a command with a client ID. A retry changes nothing. The shard records rejections.
 func (u *User) StepOnce(now time.Time, in Input, a *Attempt) Output {
 	t := now.UnixMilli()

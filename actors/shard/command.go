@@ -111,6 +111,8 @@ func (d *durable) execute(step *DurableStep, now time.Time) (rejection []row.Wri
 		return nil
 	case stale && !step.In.Resumed:
 		step.In.Veto = StaleID()
+	case act.GetCancel() && !step.In.Resumed:
+		step.In.Veto = Cancelled()
 	}
 	if k.spec.Prepare != nil {
 		k.spec.Prepare(step, now)

@@ -71,6 +71,9 @@ func StaleID() kernel.Reply {
 	return kernel.Reject(core.IDExpired, "client_id is older than the last %d rejected requests", kernel.MaxOutcomes)
 }
 
+// Cancelled is the reply to a request that its caller has cancelled before any copy was applied.
+func Cancelled() kernel.Reply { return kernel.Reject(core.Conflict, "the request was cancelled") }
+
 // Replay returns the rejection in an outcome.
 func (oc *Outcomes) Replay(o *kernel.Outcome) kernel.Reply {
 	if r, ok := oc.details[o.Fingerprint]; ok {

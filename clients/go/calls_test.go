@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,13 @@ import (
 
 	"muster/clients/wire"
 )
+
+var generatedID = regexp.MustCompile(`,"(client|change)_id":"[0-9a-f-]{36}"`)
+
+// withoutID returns a command as JSON, without its random ID.
+func withoutID(cmd *wire.Command) string {
+	return generatedID.ReplaceAllString(string(cmd.AppendJSON(nil)), "")
+}
 
 func TestCallsOnTheWire(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
@@ -37,7 +45,7 @@ func TestCallsOnTheWire(t *testing.T) {
 			result := make(chan error)
 			go func() { result <- row.call() }()
 			cmd := p.read()
-			if got := string(cmd.AppendJSON(nil)); got != fmt.Sprintf(`{"id":%d,%s}`, cmd.Id, row.want) {
+			if got := withoutID(cmd); got != fmt.Sprintf(`{"id":%d,%s}`, cmd.Id, row.want) {
 				t.Errorf("got  %s\nwant %s", got, row.want)
 			}
 			method := row.want[:strings.Index(row.want, ":")]
@@ -55,7 +63,7 @@ func TestErrorsAreTyped(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		c, p, _ := srv.dial(srv.options(), `,"done":true`)
 		result := make(chan error)
-		go func() { result <- c.SetStatus(t.Context(), Status{State: Away}) }()
+		go func() { result <- c.SetAway(t.Context()) }()
 		p.send(`{"id":%d,"error":{"code":128,"name":"BUSY","message":"slow down","retryable":true,"retry_after_ms":1200}}`, p.read().Id)
 		var e *Error
 		if err := <-result; !errors.As(err, &e) || e.Code != wire.CodeBusy || !e.Retryable || e.RetryAfter != 1200*time.Millisecond ||

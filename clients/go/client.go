@@ -206,7 +206,9 @@ func (c *Client) call(ctx context.Context, cmd *wire.Command, on func(*wire.Repl
 			}
 			continue
 		}
-		err = s.start(ctx, cmd, on).wait(ctx)
+		limited, cancel := context.WithTimeout(ctx, publishPatience)
+		err = s.start(limited, cmd, on).wait(limited)
+		cancel()
 		if cmd.GetSend() != nil && retryAfter(err) >= slowMode {
 			c.pace.leave(nil)
 			return err

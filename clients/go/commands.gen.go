@@ -16,25 +16,29 @@ func (c Commands) Ping(ctx context.Context, m *wire.Ping) (*wire.PingReply, erro
 
 // Status sets or clears the user's manual status, which is the claim with the source `manual`.
 func (c Commands) Status(ctx context.Context, m *wire.Status) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Status{Status: m}})
+	m = overlay(new(wire.Status), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Status{Status: m}})
 	return r.GetStatus(), err
 }
 
 // Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim.
 func (c Commands) Claim(ctx context.Context, m *wire.Claim) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Claim{Claim: m}})
+	m = overlay(new(wire.Claim), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Claim{Claim: m}})
 	return r.GetClaim(), err
 }
 
 // ClaimEnd removes a status claim. The claim with the next highest priority takes effect.
 func (c Commands) ClaimEnd(ctx context.Context, m *wire.ClaimEnd) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_ClaimEnd{ClaimEnd: m}})
+	m = overlay(new(wire.ClaimEnd), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_ClaimEnd{ClaimEnd: m}})
 	return r.GetClaimEnd(), err
 }
 
 // Audience holds a user's privacy rules. As a command, it changes the rules that are present and keeps the others. The user IDs in all rules and grants can total at most 512 KiB.
 func (c Commands) Audience(ctx context.Context, m *wire.Audience) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Audience{Audience: m}})
+	m = overlay(new(wire.Audience), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Audience{Audience: m}})
 	return r.GetAudience(), err
 }
 
@@ -46,7 +50,8 @@ func (c Commands) RoomWindow(ctx context.Context, m *wire.RoomWindow) (*wire.Roo
 
 // Contact sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the presence fields that a privacy rule shows to `contacts`.
 func (c Commands) Contact(ctx context.Context, m *wire.Contact) (*wire.ContactReply, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Contact{Contact: m}})
+	m = overlay(new(wire.Contact), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Contact{Contact: m}})
 	return r.GetContact(), err
 }
 
@@ -58,7 +63,8 @@ func (c Commands) Contacts(ctx context.Context, m *wire.Contacts) (*wire.Contact
 
 // Block blocks or unblocks users. A block hides both users from each other and overrides all privacy rules.
 func (c Commands) Block(ctx context.Context, m *wire.Block) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Block{Block: m}})
+	m = overlay(new(wire.Block), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Block{Block: m}})
 	return r.GetBlock(), err
 }
 
@@ -77,13 +83,15 @@ func (c Commands) Ack(ctx context.Context, m *wire.Ack) (*wire.Empty, error) {
 
 // NotifyWhen requests a one-time notification when another user comes online. The notification is an outbox entry of the type `notify_when`, and is sent only if the requesting user may see the other user at that time. The request outlives the session.
 func (c Commands) NotifyWhen(ctx context.Context, m *wire.NotifyWhen) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: m}})
+	m = overlay(new(wire.NotifyWhen), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: m}})
 	return r.GetNotifyWhen(), err
 }
 
 // Device registers this device for push notifications, or unregisters it. The registration outlives the session.
 func (c Commands) Device(ctx context.Context, m *wire.Device) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Device{Device: m}})
+	m = overlay(new(wire.Device), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Device{Device: m}})
 	return r.GetDevice(), err
 }
 
@@ -161,7 +169,8 @@ func (c Commands) Conversations(ctx context.Context, m *wire.Conversations) (*wi
 
 // Conversation mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values.
 func (c Commands) Conversation(ctx context.Context, m *wire.ConversationSet) (*wire.Empty, error) {
-	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
+	m = overlay(new(wire.ConversationSet), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
 	return r.GetConversation(), err
 }
 
@@ -310,13 +319,15 @@ func (c Commands) LobbyMine(ctx context.Context, m *wire.LobbyMine) (*wire.Lobby
 
 // QueueJoin enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it.
 func (c Commands) QueueJoin(ctx context.Context, m *wire.QueueJoin) (*wire.Ticket, error) {
-	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_QueueJoin{QueueJoin: m}})
+	m = overlay(new(wire.QueueJoin), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_QueueJoin{QueueJoin: m}})
 	return r.GetQueueJoin(), err
 }
 
 // QueueLeave cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match.
 func (c Commands) QueueLeave(ctx context.Context, m *wire.QueueLeave) (*wire.Empty, error) {
-	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: m}})
+	m = overlay(new(wire.QueueLeave), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: m}})
 	return r.GetQueueLeave(), err
 }
 

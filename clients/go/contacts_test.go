@@ -36,7 +36,7 @@ func TestContactCallsOnTheWire(t *testing.T) {
 			go func() { result <- row.call() }()
 			for _, want := range row.want {
 				cmd := p.read()
-				if got := string(cmd.AppendJSON(nil)); got != fmt.Sprintf(`{"id":%d,%s}`, cmd.Id, want) {
+				if got := withoutID(cmd); got != fmt.Sprintf(`{"id":%d,%s}`, cmd.Id, want) {
 					t.Errorf("got  %s\nwant %s", got, want)
 				}
 				p.send(`{"id":%d,%s:{}}`, cmd.Id, want[:strings.Index(want, ":")])

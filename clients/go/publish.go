@@ -65,9 +65,7 @@ func (c *Client) retry(ctx context.Context, attempt func(context.Context) error)
 		if _, err := c.live(ctx); err != nil {
 			return err
 		}
-		limited, cancel := context.WithTimeout(ctx, publishPatience)
-		err := attempt(limited)
-		cancel()
+		err := attempt(ctx)
 		if !again(ctx, err) {
 			return err
 		}

@@ -9,6 +9,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
+// Revision is the revision of the protocol that this package describes. See ConnectReply.Revision.
+const Revision = 1
+
 // methods indexes the methods of Command by the names that clients send.
 type methods struct {
 	names       []string // in the order of the schema

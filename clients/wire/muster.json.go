@@ -286,6 +286,8 @@ func (x *Command) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putNumber(b, start, `"id":`, x.Id)
+	b = putBool(b, start, `"cancel":`, x.Cancel)
+	b = putString(b, start, `"epoch":`, x.Epoch)
 	switch v := x.Method.(type) {
 	case *Command_Connect:
 		b = v.Connect.AppendJSON(putKey(b, start, `"connect":`))
@@ -429,6 +431,10 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "id":
 			number(&f, 0, "id", &x.Id)
+		case "cancel":
+			f.boolean(1, "cancel", &x.Cancel)
+		case "epoch":
+			f.str(2, "epoch", &x.Epoch)
 		case "connect":
 			if v := new(Connect); f.alone(x.Method == nil, "connect") {
 				x.Method = &Command_Connect{v}
@@ -1352,6 +1358,7 @@ func (x *Connect) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"contacts":`, x.Contacts)
 	b = putBool(b, start, `"away":`, x.Away)
 	b = putBool(b, start, `"conversations":`, x.Conversations)
+	b = putChoice(b, start, `"resends":`, x.Resends)
 	return append(b, '}')
 }
 
@@ -1394,6 +1401,8 @@ func (x *Connect) decodeJSON(d *jx.Decoder) error {
 			f.boolean(13, "away", &x.Away)
 		case "conversations":
 			f.boolean(14, "conversations", &x.Conversations)
+		case "resends":
+			f.choice(15, "resends", &x.Resends)
 		default:
 			f.skip()
 		}
@@ -1450,6 +1459,7 @@ func (x *ConnectReply) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"outbox":`, x.Outbox)
 	b = putMessage(b, start, `"conversations":`, x.Conversations)
 	b = putBool(b, start, `"made_rooms":`, x.MadeRooms)
+	b = putNumber(b, start, `"revision":`, x.Revision)
 	return append(b, '}')
 }
 
@@ -1496,6 +1506,8 @@ func (x *ConnectReply) decodeJSON(d *jx.Decoder) error {
 			}
 		case "made_rooms":
 			f.boolean(14, "made_rooms", &x.MadeRooms)
+		case "revision":
+			number(&f, 15, "revision", &x.Revision)
 		default:
 			f.skip()
 		}
@@ -1535,6 +1547,7 @@ func (x *RefreshReply) AppendJSON(b []byte) []byte {
 	}
 	start := len(b)
 	b = putNumber(b, start, `"exp_at":`, x.ExpAt)
+	b = putStrings(b, start, `"denied":`, x.Denied)
 	return append(b, '}')
 }
 
@@ -1544,6 +1557,8 @@ func (x *RefreshReply) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "exp_at":
 			number(&f, 0, "exp_at", &x.ExpAt)
+		case "denied":
+			f.strings(1, "denied", &x.Denied)
 		default:
 			f.skip()
 		}
@@ -3078,6 +3093,7 @@ func (x *LobbyMineReply) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putMessages(b, start, `"seats":`, x.Seats)
 	b = putMessages(b, start, `"tickets":`, x.Tickets)
+	b = putMessages(b, start, `"ended":`, x.Ended)
 	return append(b, '}')
 }
 
@@ -3089,6 +3105,8 @@ func (x *LobbyMineReply) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 0, "seats", &x.Seats)
 		case "tickets":
 			messages(&f, 1, "tickets", &x.Tickets)
+		case "ended":
+			messages(&f, 2, "ended", &x.Ended)
 		default:
 			f.skip()
 		}
@@ -4980,6 +4998,7 @@ func (x *Scheduled) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"preview":`, x.Preview)
 	b = putNumber(b, start, `"limit":`, x.Limit)
 	b = putString(b, start, `"after":`, x.After)
+	b = putString(b, start, `"change_id":`, x.ChangeId)
 	return append(b, '}')
 }
 
@@ -5003,6 +5022,8 @@ func (x *Scheduled) decodeJSON(d *jx.Decoder) error {
 			number(&f, 6, "limit", &x.Limit)
 		case "after":
 			f.str(7, "after", &x.After)
+		case "change_id":
+			f.str(8, "change_id", &x.ChangeId)
 		default:
 			f.skip()
 		}
@@ -5367,6 +5388,7 @@ func (x *Conversation) AppendJSON(b []byte) []byte {
 	b = putBool(b, start, `"large":`, x.Large)
 	b = putMessage(b, start, `"ticks":`, x.Ticks)
 	b = putNumber(b, start, `"acked":`, x.Acked)
+	b = putNumber(b, start, `"first":`, x.First)
 	return append(b, '}')
 }
 
@@ -5411,6 +5433,8 @@ func (x *Conversation) decodeJSON(d *jx.Decoder) error {
 			}
 		case "acked":
 			number(&f, 13, "acked", &x.Acked)
+		case "first":
+			number(&f, 14, "first", &x.First)
 		default:
 			f.skip()
 		}
@@ -5581,6 +5605,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putMessage(b, start, `"lobby":`, x.Lobby)
 	b = putBool(b, start, `"erased":`, x.Erased)
 	b = putBool(b, start, `"pins_changed":`, x.PinsChanged)
+	b = putMessage(b, start, `"reload":`, x.Reload)
 	return append(b, '}')
 }
 
@@ -5648,6 +5673,65 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 			f.boolean(25, "erased", &x.Erased)
 		case "pins_changed":
 			f.boolean(26, "pins_changed", &x.PinsChanged)
+		case "reload":
+			if v := new(Reload); f.once(27, "reload") {
+				x.Reload = v
+				f.end("reload", v.decodeJSON(d))
+			}
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Reload) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"from":`, x.From)
+	b = putNumber(b, start, `"to":`, x.To)
+	return append(b, '}')
+}
+
+func (x *Reload) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "from":
+			number(&f, 0, "from", &x.From)
+		case "to":
+			number(&f, 1, "to", &x.To)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Trimmed) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"first":`, x.First)
+	return append(b, '}')
+}
+
+func (x *Trimmed) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "first":
+			number(&f, 1, "first", &x.First)
 		default:
 			f.skip()
 		}
@@ -6666,6 +6750,8 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"append":`, x.Append)
 	b = putMessage(b, start, `"lobbies":`, x.Lobbies)
 	b = putMessage(b, start, `"ticket":`, x.Ticket)
+	b = putMessages(b, start, `"trimmed":`, x.Trimmed)
+	b = putStrings(b, start, `"scheduled":`, x.Scheduled)
 	return append(b, '}')
 }
 
@@ -6735,6 +6821,10 @@ func (x *Push) decodeJSON(d *jx.Decoder) error {
 				x.Ticket = v
 				f.end("ticket", v.decodeJSON(d))
 			}
+		case "trimmed":
+			messages(&f, 19, "trimmed", &x.Trimmed)
+		case "scheduled":
+			f.strings(20, "scheduled", &x.Scheduled)
 		default:
 			f.skip()
 		}

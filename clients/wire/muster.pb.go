@@ -693,6 +693,13 @@ type Command struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A number greater than 0 requests a reply with the same `id`. With 0 or no `id`, the server sends no reply.
 	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Cancels an earlier copy of this command whose outcome is unknown. If a copy was already applied, the reply is that
+	// of a retry. Otherwise the command fails with `CONFLICT`, and so do all copies that arrive later. Only for a
+	// deduplicated command with a `client_id`. A server without `revision` ignores this field and runs the command.
+	Cancel bool `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	// For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has
+	// been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset.
+	Epoch string `protobuf:"bytes,141,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// Types that are valid to be assigned to Method:
 	//
 	//	*Command_Connect
@@ -801,6 +808,20 @@ func (x *Command) GetId() uint64 {
 		return x.Id
 	}
 	return 0
+}
+
+func (x *Command) GetCancel() bool {
+	if x != nil {
+		return x.Cancel
+	}
+	return false
+}
+
+func (x *Command) GetEpoch() string {
+	if x != nil {
+		return x.Epoch
+	}
+	return ""
 }
 
 func (x *Command) GetMethod() isCommand_Method {
@@ -3141,6 +3162,10 @@ type Connect struct {
 	// Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new
 	// messages follow as pushes.
 	Conversations bool `protobuf:"varint,15,opt,name=conversations,proto3" json:"conversations,omitempty"`
+	// Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true,
+	// Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If
+	// false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.
+	Resends       *bool `protobuf:"varint,140,opt,name=resends,proto3,oneof" json:"resends,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3280,6 +3305,13 @@ func (x *Connect) GetConversations() bool {
 	return false
 }
 
+func (x *Connect) GetResends() bool {
+	if x != nil && x.Resends != nil {
+		return *x.Resends
+	}
+	return false
+}
+
 // OutboxPosition records how far a device has read the user's outbox.
 type OutboxPosition struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3373,7 +3405,10 @@ type ConnectReply struct {
 	Conversations *ConversationsReply `protobuf:"bytes,14,opt,name=conversations,proto3" json:"conversations,omitempty"`
 	// True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail
 	// with `NOT_READY`.
-	MadeRooms     bool `protobuf:"varint,15,opt,name=made_rooms,json=madeRooms,proto3" json:"made_rooms,omitempty"`
+	MadeRooms bool `protobuf:"varint,15,opt,name=made_rooms,json=madeRooms,proto3" json:"made_rooms,omitempty"`
+	// The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and
+	// `reload` to log entries. Absent on earlier servers.
+	Revision      uint32 `protobuf:"varint,140,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3513,6 +3548,13 @@ func (x *ConnectReply) GetMadeRooms() bool {
 	return false
 }
 
+func (x *ConnectReply) GetRevision() uint32 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 // Refresh replaces the token of a live session, so that the session can outlast the old token. Before the reply, the
 // session loses the watches, rooms, subscriptions and status claims that the new token's `caps` do not allow.
 type Refresh struct {
@@ -3564,7 +3606,10 @@ func (x *Refresh) GetToken() string {
 type RefreshReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// When the new token expires, in Unix milliseconds. 0 if it never expires.
-	ExpAt         uint64 `protobuf:"varint,1,opt,name=exp_at,json=expAt,proto3" json:"exp_at,omitempty"`
+	ExpAt uint64 `protobuf:"varint,1,opt,name=exp_at,json=expAt,proto3" json:"exp_at,omitempty"`
+	// Those of `watch`, `room.enter`, `conversations` and `lobby.list` that the new token does not allow. The session has
+	// lost these subscriptions. Subscribe again when a later token allows them.
+	Denied        []string `protobuf:"bytes,140,rep,name=denied,proto3" json:"denied,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3604,6 +3649,13 @@ func (x *RefreshReply) GetExpAt() uint64 {
 		return x.ExpAt
 	}
 	return 0
+}
+
+func (x *RefreshReply) GetDenied() []string {
+	if x != nil {
+		return x.Denied
+	}
+	return nil
 }
 
 // Bye ends the session immediately, without a grace period.
@@ -4012,7 +4064,8 @@ type Status struct {
 	// How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until
 	// it is changed. Not allowed with `invisible`.
 	TtlMs uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late. A claim that ends with its session is not deduplicated.
 	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4107,7 +4160,8 @@ type Claim struct {
 	// How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time
 	// limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes.
 	TtlMs uint64 `protobuf:"varint,8,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late. A claim that ends with its session is not deduplicated.
 	ClientId      string `protobuf:"bytes,9,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4211,7 +4265,8 @@ type ClaimEnd struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The ID of the claim to remove.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
 	ClientId      string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7059,7 +7114,9 @@ type LobbyMineReply struct {
 	// The user's seats in lobbies that belong to an exclusive group, oldest first.
 	Seats []*OwnSeat `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
 	// The user's matchmaking tickets.
-	Tickets       []*Ticket `protobuf:"bytes,2,rep,name=tickets,proto3" json:"tickets,omitempty"`
+	Tickets []*Ticket `protobuf:"bytes,2,rep,name=tickets,proto3" json:"tickets,omitempty"`
+	// The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user.
+	Ended         []*Ticket `protobuf:"bytes,140,rep,name=ended,proto3" json:"ended,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7104,6 +7161,13 @@ func (x *LobbyMineReply) GetSeats() []*OwnSeat {
 func (x *LobbyMineReply) GetTickets() []*Ticket {
 	if x != nil {
 		return x.Tickets
+	}
+	return nil
+}
+
+func (x *LobbyMineReply) GetEnded() []*Ticket {
+	if x != nil {
+		return x.Ended
 	}
 	return nil
 }
@@ -11386,7 +11450,10 @@ type Scheduled struct {
 	// `after`, the reply holds all messages.
 	Limit uint32 `protobuf:"varint,7,opt,name=limit,proto3" json:"limit,omitempty"`
 	// The pagination cursor: the `next` value of the previous page.
-	After         string `protobuf:"bytes,8,opt,name=after,proto3" json:"after,omitempty"`
+	After string `protobuf:"bytes,8,opt,name=after,proto3" json:"after,omitempty"`
+	// An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time. The
+	// change is applied only once, even if a copy of it arrives late.
+	ChangeId      string `protobuf:"bytes,140,opt,name=change_id,json=changeId,proto3" json:"change_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11473,6 +11540,13 @@ func (x *Scheduled) GetLimit() uint32 {
 func (x *Scheduled) GetAfter() string {
 	if x != nil {
 		return x.After
+	}
+	return ""
+}
+
+func (x *Scheduled) GetChangeId() string {
+	if x != nil {
+		return x.ChangeId
 	}
 	return ""
 }
@@ -12233,7 +12307,9 @@ type Conversation struct {
 	Ticks *Ticks `protobuf:"bytes,13,opt,name=ticks,proto3" json:"ticks,omitempty"`
 	// The offset up to which the room has recorded delivery to this user. Present with `ticks`. Advance it with the `ack`
 	// command.
-	Acked         uint64 `protobuf:"varint,14,opt,name=acked,proto3" json:"acked,omitempty"`
+	Acked uint64 `protobuf:"varint,14,opt,name=acked,proto3" json:"acked,omitempty"`
+	// The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1.
+	First         uint64 `protobuf:"varint,140,opt,name=first,proto3" json:"first,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12362,6 +12438,13 @@ func (x *Conversation) GetTicks() *Ticks {
 func (x *Conversation) GetAcked() uint64 {
 	if x != nil {
 		return x.Acked
+	}
+	return 0
+}
+
+func (x *Conversation) GetFirst() uint64 {
+	if x != nil {
+		return x.First
 	}
 	return 0
 }
@@ -12723,7 +12806,10 @@ type RoomMessage struct {
 	Erased bool `protobuf:"varint,25,opt,name=erased,proto3" json:"erased,omitempty"`
 	// True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no
 	// `from` if your backend made the change, or if a pinned message was deleted, erased or expired.
-	PinsChanged   bool `protobuf:"varint,26,opt,name=pins_changed,json=pinsChanged,proto3" json:"pins_changed,omitempty"`
+	PinsChanged bool `protobuf:"varint,26,opt,name=pins_changed,json=pinsChanged,proto3" json:"pins_changed,omitempty"`
+	// Set if the room has changed in a way that no entry describes, for example because a user was erased. It can appear
+	// on any entry. Fetch the entries in its range again, and also the room's state, members and pins.
+	Reload        *Reload `protobuf:"bytes,140,opt,name=reload,proto3" json:"reload,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12947,6 +13033,123 @@ func (x *RoomMessage) GetPinsChanged() bool {
 	return false
 }
 
+func (x *RoomMessage) GetReload() *Reload {
+	if x != nil {
+		return x.Reload
+	}
+	return nil
+}
+
+// Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none has.
+type Reload struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The first offset of the range.
+	From uint64 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
+	// The last offset of the range, inclusive.
+	To            uint64 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reload) Reset() {
+	*x = Reload{}
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reload) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reload) ProtoMessage() {}
+
+func (x *Reload) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reload.ProtoReflect.Descriptor instead.
+func (*Reload) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+}
+
+func (x *Reload) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *Reload) GetTo() uint64 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
+// Trimmed reports that the oldest entries of a room's log are no longer available.
+type Trimmed struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The offset of the oldest available entry. Discard the entries before it.
+	First         uint64 `protobuf:"varint,2,opt,name=first,proto3" json:"first,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Trimmed) Reset() {
+	*x = Trimmed{}
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Trimmed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Trimmed) ProtoMessage() {}
+
+func (x *Trimmed) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
+func (*Trimmed) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+}
+
+func (x *Trimmed) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Trimmed) GetFirst() uint64 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
 // RoomChange describes an update to a room, in the format of the `room.set` command.
 type RoomChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -12960,7 +13163,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12972,7 +13175,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12985,7 +13188,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -13025,7 +13228,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13037,7 +13240,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13050,7 +13253,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -13114,7 +13317,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13126,7 +13329,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13139,7 +13342,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Contact) GetUser() string {
@@ -13174,7 +13377,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13186,7 +13389,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13199,7 +13402,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -13222,7 +13425,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13234,7 +13437,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13247,7 +13450,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -13277,7 +13480,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13289,7 +13492,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13302,7 +13505,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -13342,7 +13545,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13354,7 +13557,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13367,7 +13570,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -13429,7 +13632,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13441,7 +13644,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13454,7 +13657,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Block) GetAdd() []string {
@@ -13507,7 +13710,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13519,7 +13722,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13532,7 +13735,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Publish) GetUser() string {
@@ -13597,7 +13800,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13609,7 +13812,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13622,7 +13825,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -13660,7 +13863,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13672,7 +13875,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13685,7 +13888,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -13729,7 +13932,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13741,7 +13944,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13754,7 +13957,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -13794,7 +13997,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13806,7 +14009,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13819,7 +14022,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -13875,7 +14078,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13887,7 +14090,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13900,7 +14103,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Device) GetProvider() string {
@@ -13941,7 +14144,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13953,7 +14156,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13966,7 +14169,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -13980,7 +14183,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13992,7 +14195,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14005,7 +14208,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -14036,7 +14239,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14048,7 +14251,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14061,7 +14264,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -14115,7 +14318,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14127,7 +14330,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14140,7 +14343,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -14194,7 +14397,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14206,7 +14409,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14219,7 +14422,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -14310,7 +14513,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14322,7 +14525,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14335,7 +14538,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Occupant) GetUser() string {
@@ -14379,7 +14582,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14391,7 +14594,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14404,7 +14607,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -14459,7 +14662,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14471,7 +14674,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14484,7 +14687,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Presence) GetUser() string {
@@ -14602,7 +14805,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14614,7 +14817,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14627,7 +14830,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -14677,7 +14880,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14689,7 +14892,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14702,7 +14905,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -14769,7 +14972,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14781,7 +14984,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14794,7 +14997,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -14866,7 +15069,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14878,7 +15081,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14891,7 +15094,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -14924,7 +15127,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14936,7 +15139,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14949,7 +15152,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -14990,7 +15193,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15002,7 +15205,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15015,7 +15218,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -15057,7 +15260,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15069,7 +15272,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15082,7 +15285,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -15133,14 +15336,19 @@ type Push struct {
 	// The complete new page of a lobby list that the session subscribes to.
 	Lobbies *LobbyPage `protobuf:"bytes,50,opt,name=lobbies,proto3" json:"lobbies,omitempty"`
 	// The new state of one of the user's matchmaking tickets.
-	Ticket        *Ticket `protobuf:"bytes,60,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	Ticket *Ticket `protobuf:"bytes,60,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	// The rooms whose oldest entries have expired, among those that the session has entered or subscribes to.
+	Trimmed []*Trimmed `protobuf:"bytes,140,rep,name=trimmed,proto3" json:"trimmed,omitempty"`
+	// The rooms in which the user's scheduled messages have changed. Fetch them again with `scheduled`. Sent to sessions
+	// that subscribe to conversations.
+	Scheduled     []string `protobuf:"bytes,141,rep,name=scheduled,proto3" json:"scheduled,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15152,7 +15360,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15165,7 +15373,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -15301,6 +15509,20 @@ func (x *Push) GetTicket() *Ticket {
 	return nil
 }
 
+func (x *Push) GetTrimmed() []*Trimmed {
+	if x != nil {
+		return x.Trimmed
+	}
+	return nil
+}
+
+func (x *Push) GetScheduled() []string {
+	if x != nil {
+		return x.Scheduled
+	}
+	return nil
+}
+
 var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 	{
 		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
@@ -15431,9 +15653,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\x9dg\n" +
+	"\x04NONE\x10\x02\"\xd9g\n" +
 	"\aCommand\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\x04R\x02id\x12:\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
+	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
+	"\x05epoch\x18\x8d\x01 \x01(\tR\x05epoch\x12:\n" +
 	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\n" +
 	"\x9a\xb5\x18\x06\b\x01\x10\x01\x18\x00H\x00R\aconnect\x12<\n" +
 	"\arefresh\x18\x03 \x01(\v2\x12.muster.v1.RefreshB\f\x9a\xb5\x18\b\b\x01\x10\x01\x18\x008\x01H\x00R\arefresh\x120\n" +
@@ -15445,19 +15669,20 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05query\x18\a \x01(\v2\x10.muster.v1.QueryB\x92\x02\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\x81\x02\n" +
 	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesH\x00R\x05query\x12\x80\x02\n" +
 	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\xd2\x01\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01(\x018\x01\xa2\xb5\x18\xbf\x01\n" +
+	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xbf\x01\n" +
 	"\n" +
 	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"lSets the claim with the source manual. Any state other than invisible makes an invisible user visible again.B\tsetStatusH\x00R\x06status\x12\xa5\x03\n" +
 	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\xfa\x02\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01(\x018\x01\xa2\xb5\x18\xe7\x02\n" +
+	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xe7\x02\n" +
 	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimH\x00R\x05claim\x12\x99\x01\n" +
 	"\tclaim_end\x18\n" +
 	" \x01(\v2\x13.muster.v1.ClaimEndBd\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01(\x018\x01\xa2\xb5\x18R\n" +
+	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18R\n" +
 	"\tend-claim\x12$DELETE /v1/users/{id}/claims/{claim}\x1a\x15Remove a status claimB\bendClaimH\x00R\tclaim.end\x12?\n" +
 	"\bactivity\x18\v \x01(\v2\x13.muster.v1.ActivityB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\bactivity\x12I\n" +
-	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\vclientState\x12\xef\x01\n" +
-	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xbb\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x018\x01\xa2\xb5\x18\xaa\x01\n" +
+	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\vclientState\x12\xf1\x01\n" +
+	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xbd\x01\x9a\xb5\x18\n" +
+	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xaa\x01\n" +
 	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceH\x00R\baudience\x127\n" +
 	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\n" +
 	"\x9a\xb5\x18\x06\b\x01\x10\x02\x18\x00H\x00R\x06typing\x12B\n" +
@@ -15469,24 +15694,26 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"room_leave\x18\x10 \x01(\v2\x14.muster.v1.RoomLeaveB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\n" +
 	"room.leave\x12\xbb\x02\n" +
 	"\vroom_window\x18\x11 \x01(\v2\x15.muster.v1.RoomWindowB\xff\x01\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\xee\x01\n" +
-	"\toccupants\x12\x1cGET /v1/rooms/{id}/occupants\x1a\x17List a room's occupants\"\x97\x01Returns the users who are in the room now, except invisible users. The room does not have to be created first; an unused room ID returns an empty list.*\x05roomsB\toccupantsH\x00R\vroom.window\x12\x83\x02\n" +
-	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\xd2\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x01\xa2\xb5\x18\xc3\x01\n" +
+	"\toccupants\x12\x1cGET /v1/rooms/{id}/occupants\x1a\x17List a room's occupants\"\x97\x01Returns the users who are in the room now, except invisible users. The room does not have to be created first; an unused room ID returns an empty list.*\x05roomsB\toccupantsH\x00R\vroom.window\x12\x85\x02\n" +
+	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\xd4\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x01 \x02\xa2\xb5\x18\xc3\x01\n" +
 	"\acontact\x12&POST /v1/users/{id}/contacts/{contact}\x1a*Send or answer a contact request as a user\"OUses the same handshake as clients, so the other user has to approve a request.*\bcontactsB\thandshakeH\x00R\acontact\x12\xb6\x01\n" +
 	"\bcontacts\x18\x13 \x01(\v2\x13.muster.v1.ContactsB\x82\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x00\xa2\xb5\x18t\n" +
-	"\bcontacts\x12\x1bGET /v1/users/{id}/contacts\x1a3List a user's contacts, contact requests and blocks*\bcontactsB\flistContactsH\x00R\bcontacts\x12\xdc\x01\n" +
-	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\xb1\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x018\x01\xa2\xb5\x18\xa0\x01\n" +
+	"\bcontacts\x12\x1bGET /v1/users/{id}/contacts\x1a3List a user's contacts, contact requests and blocks*\bcontactsB\flistContactsH\x00R\bcontacts\x12\xde\x01\n" +
+	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\xb3\x01\x9a\xb5\x18\n" +
+	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xa0\x01\n" +
 	"\n" +
 	"set-blocks\x12\x1aPOST /v1/users/{id}/blocks\x1a\x16Block or unblock users\"IA block hides both users from each other and overrides all privacy rules.*\bcontactsB\tsetBlocksH\x00R\x05block\x12\xb5\x04\n" +
 	"\apublish\x18\x15 \x01(\v2\x12.muster.v1.PublishB\x84\x04\x9a\xb5\x18\n" +
 	"\b\x01\x10\x04\x18\x01 \x020\x01\xa2\xb5\x18\xf1\x03\n" +
 	"\apublish\x12\x10POST /v1/publish\x1a5Publish an entry to the outboxes of up to 1,000 users\"\x8b\x03A result without an error means that the entry is durably stored. If you publish faster than the cluster can store, some results have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.*\x06outboxB\apublishH\x00R\apublish\x122\n" +
 	"\x03ack\x18\x16 \x01(\v2\x0e.muster.v1.AckB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x01\x18\x01(\x010\x01H\x00R\x03ack\x12\xa5\x02\n" +
-	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\xea\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x01\xa2\xb5\x18\xdb\x01\n" +
+	"\b\x01\x10\x01\x18\x01(\x010\x01H\x00R\x03ack\x12\xa7\x02\n" +
+	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\xec\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x01 \x02\xa2\xb5\x18\xdb\x01\n" +
 	"\vnotify-when\x12\x1fPOST /v1/users/{id}/notify_when\x1a,Notify a user when another user comes online\"iAdds one entry of the type notify_when to the user's outbox, if they may see the other user at that time.*\x06outboxB\n" +
 	"notifyWhenH\x00R\n" +
-	"notifyWhen\x12\xb4\x01\n" +
-	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\x86\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x018\x01\xa2\xb5\x18v\n" +
+	"notifyWhen\x12\xb6\x01\n" +
+	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\x88\x01\x9a\xb5\x18\n" +
+	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18v\n" +
 	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceH\x00R\x06device\x12\xeb\x01\n" +
 	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\xaf\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x9e\x01\n" +
 	"\vcreate-room\x12\x0ePOST /v1/rooms\x1a\x18Create a persistent room\"cA persistent room keeps its members and messages. If the room already exists, it is left unchanged.8\x01H\x00R\vroom.create\x12u\n" +
@@ -15513,8 +15740,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04read\x12\x1aPOST /v1/rooms/{room}/read\x1a\x1eMark a room as read for a userH\x00R\x04read\x12\x9f\x02\n" +
 	"\rconversations\x18( \x01(\v2\x18.muster.v1.ConversationsB\xdc\x01\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x000\x018\x01\xa2\xb5\x18\xc9\x01\n" +
-	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsH\x00R\rconversations\x12\xbb\x01\n" +
-	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetBy\x9a\xb5\x18\x06\b\x04\x10\x02\x18\x01\xa2\xb5\x18k\n" +
+	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsH\x00R\rconversations\x12\xbd\x01\n" +
+	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB{\x9a\xb5\x18\b\b\x04\x10\x02\x18\x01 \x02\xa2\xb5\x18k\n" +
 	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a1Mute or hide a conversation, or mark it as unreadH\x00R\fconversation\x12\xb3\x02\n" +
 	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\x80\x02\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xef\x01\n" +
 	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomH\x00R\broom.set\x12\x97\x02\n" +
@@ -15573,11 +15800,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"user-seats\x12\x18GET /v1/users/{id}/seats\x1a\x1fList a user's seats and tickets\"_Returns the user's matchmaking tickets and their seats in lobbies that have an exclusive group.H\x00R\n" +
 	"lobby.mine\x12\xf9\x01\n" +
 	"\n" +
-	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\xc0\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x01\xa2\xb5\x18\xaf\x01\n" +
+	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\xc0\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x02\xa2\xb5\x18\xaf\x01\n" +
 	"\n" +
 	"join-queue\x12\x1dPOST /v1/pools/{pool}/tickets\x1a/Create a matchmaking ticket for a user or party\"QUnlike a client, your backend can set any attribute. The operation is idempotent.H\x00R\n" +
 	"queue.join\x12\xf8\x01\n" +
-	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\xbc\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x01\xa2\xb5\x18\xab\x01\n" +
+	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\xbc\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x02\xa2\xb5\x18\xab\x01\n" +
 	"\vleave-queue\x12\x1fDELETE /v1/pools/{pool}/tickets\x1a\"Cancel a user's matchmaking ticket\"WIf the ticket is already matched, this declines the match. The operation is idempotent.H\x00R\vqueue.leave\x12\xef\x01\n" +
 	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimB\xb3\x01\x9a\xb5\x18\x06\b\x06\x10\x05\x18\x01\xa2\xb5\x18\xa4\x01\n" +
 	"\rclaim-tickets\x12\x1bPOST /v1/pools/{pool}/claim\x1a$Lease tickets to your own matchmaker\"PReturns the pool's oldest tickets. No other caller receives them for 60 seconds.H\x00R\vqueue.claim\x12\xf3\x01\n" +
@@ -15688,7 +15915,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0eretry_after_ms\x18\x05 \x01(\x04R\fretryAfterMs\x12\x14\n" +
 	"\x05users\x18\x06 \x03(\tR\x05users\x12\x18\n" +
 	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x120\n" +
-	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\x85\x04\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xb1\x04\n" +
 	"\aConnect\x12\x1a\n" +
 	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12!\n" +
 	"\tdevice_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bdeviceId\x12,\n" +
@@ -15706,13 +15933,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06outbox\x18\f \x01(\v2\x19.muster.v1.OutboxPositionR\x06outbox\x12\x1a\n" +
 	"\bcontacts\x18\r \x01(\bR\bcontacts\x12\x12\n" +
 	"\x04away\x18\x0e \x01(\bR\x04away\x12$\n" +
-	"\rconversations\x18\x0f \x01(\bR\rconversationsB\n" +
+	"\rconversations\x18\x0f \x01(\bR\rconversations\x12\x1e\n" +
+	"\aresends\x18\x8c\x01 \x01(\bH\x02R\aresends\x88\x01\x01B\n" +
 	"\n" +
 	"\b_idle_msB\v\n" +
-	"\t_grace_ms\">\n" +
+	"\t_grace_msB\n" +
+	"\n" +
+	"\b_resends\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\tR\x05epoch\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\x9e\x04\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xbb\x04\n" +
 	"\fConnectReply\x12#\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\tsessionId\x12\x18\n" +
@@ -15731,11 +15961,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06outbox\x18\r \x01(\v2\x15.muster.v1.OutboxPushR\x06outbox\x12C\n" +
 	"\rconversations\x18\x0e \x01(\v2\x1d.muster.v1.ConversationsReplyR\rconversations\x12\x1d\n" +
 	"\n" +
-	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\"%\n" +
+	"made_rooms\x18\x0f \x01(\bR\tmadeRooms\x12\x1b\n" +
+	"\brevision\x18\x8c\x01 \x01(\rR\brevision\"%\n" +
 	"\aRefresh\x12\x1a\n" +
-	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\"%\n" +
+	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\">\n" +
 	"\fRefreshReply\x12\x15\n" +
-	"\x06exp_at\x18\x01 \x01(\x04R\x05expAt\"\x05\n" +
+	"\x06exp_at\x18\x01 \x01(\x04R\x05expAt\x12\x17\n" +
+	"\x06denied\x18\x8c\x01 \x03(\tR\x06denied\"\x05\n" +
 	"\x03Bye\"\x06\n" +
 	"\x04Ping\".\n" +
 	"\tPingReply\x12!\n" +
@@ -16040,10 +16272,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"attributes\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\n" +
 	"attributes\"\v\n" +
-	"\tLobbyMine\"g\n" +
+	"\tLobbyMine\"\x91\x01\n" +
 	"\x0eLobbyMineReply\x12(\n" +
 	"\x05seats\x18\x01 \x03(\v2\x12.muster.v1.OwnSeatR\x05seats\x12+\n" +
-	"\atickets\x18\x02 \x03(\v2\x11.muster.v1.TicketR\atickets\"?\n" +
+	"\atickets\x18\x02 \x03(\v2\x11.muster.v1.TicketR\atickets\x12(\n" +
+	"\x05ended\x18\x8c\x01 \x03(\v2\x11.muster.v1.TicketR\x05ended\"?\n" +
 	"\aOwnSeat\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
 	"\x05group\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x05group\"\xcd\x01\n" +
@@ -16374,7 +16607,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x18\n" +
-	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\xc6\x01\n" +
+	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\xe4\x01\n" +
 	"\tScheduled\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
@@ -16383,7 +16616,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04body\x18\x05 \x01(\tB\x04\x88\xb5\x18\x01R\x04body\x12\x18\n" +
 	"\apreview\x18\x06 \x01(\tR\apreview\x12\x14\n" +
 	"\x05limit\x18\a \x01(\rR\x05limit\x12\x14\n" +
-	"\x05after\x18\b \x01(\tR\x05after\"]\n" +
+	"\x05after\x18\b \x01(\tR\x05after\x12\x1c\n" +
+	"\tchange_id\x18\x8c\x01 \x01(\tR\bchangeId\"]\n" +
 	"\x0eScheduledReply\x127\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1b.muster.v1.ScheduledMessageR\bmessages\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\tR\x04next\"U\n" +
@@ -16430,7 +16664,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\"g\n" +
 	"\x12ConversationsReply\x12=\n" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\x8f\x03\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\xa6\x03\n" +
 	"\fConversation\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -16446,7 +16680,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\v \x01(\tR\x04user\x12\x14\n" +
 	"\x05large\x18\f \x01(\bR\x05large\x12&\n" +
 	"\x05ticks\x18\r \x01(\v2\x10.muster.v1.TicksR\x05ticks\x12\x14\n" +
-	"\x05acked\x18\x0e \x01(\x04R\x05acked\"g\n" +
+	"\x05acked\x18\x0e \x01(\x04R\x05acked\x12\x15\n" +
+	"\x05first\x18\x8c\x01 \x01(\x04R\x05first\"g\n" +
 	"\x14ConversationSettings\x12\x1f\n" +
 	"\vmuted_until\x18\x01 \x01(\x04R\n" +
 	"mutedUntil\x12\x16\n" +
@@ -16475,7 +16710,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
-	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xb6\x06\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xe2\x06\n" +
 	"\vRoomMessage\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
@@ -16505,7 +16740,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04open\x18\x17 \x01(\bR\x04open\x12&\n" +
 	"\x05lobby\x18\x18 \x01(\v2\x10.muster.v1.LobbyR\x05lobby\x12\x16\n" +
 	"\x06erased\x18\x19 \x01(\bR\x06erased\x12!\n" +
-	"\fpins_changed\x18\x1a \x01(\bR\vpinsChanged\"v\n" +
+	"\fpins_changed\x18\x1a \x01(\bR\vpinsChanged\x12*\n" +
+	"\x06reload\x18\x8c\x01 \x01(\v2\x11.muster.v1.ReloadR\x06reload\",\n" +
+	"\x06Reload\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\x04R\x02to\"?\n" +
+	"\aTrimmed\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
+	"\x05first\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x05first\"v\n" +
 	"\n" +
 	"RoomChange\x123\n" +
 	"\bsettings\x18\x01 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x123\n" +
@@ -16663,7 +16905,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\treconnect\x18\x03 \x01(\bR\treconnect\x12$\n" +
 	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\"2\n" +
 	"\x12SessionRevokedPush\x12\x1c\n" +
-	"\x06reason\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x06reason\"\xff\x06\n" +
+	"\x06reason\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x06reason\"\xcd\a\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -16686,7 +16928,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\areacted\x18\x11 \x03(\v2\x12.muster.v1.ReactedR\areacted\x12-\n" +
 	"\x06append\x18\x12 \x03(\v2\x15.muster.v1.AppendPushR\x06append\x12.\n" +
 	"\alobbies\x182 \x01(\v2\x14.muster.v1.LobbyPageR\alobbies\x12)\n" +
-	"\x06ticket\x18< \x01(\v2\x11.muster.v1.TicketR\x06ticket*\x8a\x01\n" +
+	"\x06ticket\x18< \x01(\v2\x11.muster.v1.TicketR\x06ticket\x12-\n" +
+	"\atrimmed\x18\x8c\x01 \x03(\v2\x12.muster.v1.TrimmedR\atrimmed\x12\x1d\n" +
+	"\tscheduled\x18\x8d\x01 \x03(\tR\tscheduled*\x8a\x01\n" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fSTATE_ONLINE\x10\x01\x12\x0e\n" +
@@ -16736,7 +16980,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 152)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 154)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -16868,37 +17112,39 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*ConversationSet)(nil),           // 127: muster.v1.ConversationSet
 	(*HistoryReply)(nil),              // 128: muster.v1.HistoryReply
 	(*RoomMessage)(nil),               // 129: muster.v1.RoomMessage
-	(*RoomChange)(nil),                // 130: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 131: muster.v1.MemberChange
-	(*Contact)(nil),                   // 132: muster.v1.Contact
-	(*ContactReply)(nil),              // 133: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 134: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 135: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 136: muster.v1.ContactRow
-	(*Block)(nil),                     // 137: muster.v1.Block
-	(*Publish)(nil),                   // 138: muster.v1.Publish
-	(*PublishReply)(nil),              // 139: muster.v1.PublishReply
-	(*Ack)(nil),                       // 140: muster.v1.Ack
-	(*RoomAck)(nil),                   // 141: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 142: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 143: muster.v1.Device
-	(*WebpushKey)(nil),                // 144: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 145: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 146: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 147: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 148: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 149: muster.v1.Occupant
-	(*DeviceState)(nil),               // 150: muster.v1.DeviceState
-	(*Presence)(nil),                  // 151: muster.v1.Presence
-	(*Self)(nil),                      // 152: muster.v1.Self
-	(*TypingPush)(nil),                // 153: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 154: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 155: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 156: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 157: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 158: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 159: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 160: google.protobuf.FieldOptions
+	(*Reload)(nil),                    // 130: muster.v1.Reload
+	(*Trimmed)(nil),                   // 131: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 132: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 133: muster.v1.MemberChange
+	(*Contact)(nil),                   // 134: muster.v1.Contact
+	(*ContactReply)(nil),              // 135: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 136: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 137: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 138: muster.v1.ContactRow
+	(*Block)(nil),                     // 139: muster.v1.Block
+	(*Publish)(nil),                   // 140: muster.v1.Publish
+	(*PublishReply)(nil),              // 141: muster.v1.PublishReply
+	(*Ack)(nil),                       // 142: muster.v1.Ack
+	(*RoomAck)(nil),                   // 143: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 144: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 145: muster.v1.Device
+	(*WebpushKey)(nil),                // 146: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 147: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 148: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 149: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 150: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 151: muster.v1.Occupant
+	(*DeviceState)(nil),               // 152: muster.v1.DeviceState
+	(*Presence)(nil),                  // 153: muster.v1.Presence
+	(*Self)(nil),                      // 154: muster.v1.Self
+	(*TypingPush)(nil),                // 155: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 156: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 157: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 158: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 159: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 160: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 161: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 162: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -16921,13 +17167,13 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	132, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	134, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	137, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	138, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	140, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	142, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	143, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	134, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	136, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	139, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	140, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	142, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	144, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	145, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
 	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
 	96,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
@@ -16959,7 +17205,7 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	49,  // 55: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
 	51,  // 56: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
 	52,  // 57: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	144, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	146, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
 	77,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
 	58,  // 60: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
 	61,  // 61: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
@@ -16988,14 +17234,14 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	36,  // 84: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
 	12,  // 85: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
 	39,  // 86: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	133, // 87: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	135, // 88: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	135, // 87: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	137, // 88: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
 	12,  // 89: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	139, // 90: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	141, // 90: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
 	12,  // 91: muster.v1.Reply.ack:type_name -> muster.v1.Empty
 	12,  // 92: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
 	12,  // 93: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	159, // 94: muster.v1.Reply.push:type_name -> muster.v1.Push
+	161, // 94: muster.v1.Reply.push:type_name -> muster.v1.Push
 	42,  // 95: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
 	42,  // 96: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
 	97,  // 97: muster.v1.Reply.send:type_name -> muster.v1.SendReply
@@ -17027,7 +17273,7 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	12,  // 123: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
 	42,  // 124: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
 	12,  // 125: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	145, // 126: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	147, // 126: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
 	79,  // 127: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
 	59,  // 128: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
 	63,  // 129: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
@@ -17043,13 +17289,13 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	1,   // 139: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
 	35,  // 140: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
 	15,  // 141: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	151, // 142: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	153, // 142: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
 	36,  // 143: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	152, // 144: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	146, // 145: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	154, // 144: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	148, // 145: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
 	124, // 146: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	151, // 147: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	151, // 148: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	153, // 147: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	153, // 148: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
 	31,  // 149: muster.v1.Audience.state:type_name -> muster.v1.Rule
 	31,  // 150: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
 	31,  // 151: muster.v1.Audience.status:type_name -> muster.v1.Rule
@@ -17059,9 +17305,9 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	31,  // 155: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
 	33,  // 156: muster.v1.Audience.grant:type_name -> muster.v1.Grant
 	31,  // 157: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	149, // 158: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	151, // 158: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
 	13,  // 159: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	149, // 160: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	151, // 160: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
 	45,  // 161: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
 	43,  // 162: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
 	48,  // 163: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
@@ -17080,93 +17326,96 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	57,  // 176: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
 	60,  // 177: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
 	63,  // 178: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	64,  // 179: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	81,  // 180: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	64,  // 181: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	63,  // 182: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	67,  // 183: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	71,  // 184: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 185: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	75,  // 186: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	77,  // 187: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	78,  // 188: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	76,  // 189: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 190: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 191: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	78,  // 192: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	80,  // 193: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	81,  // 194: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	95,  // 195: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	102, // 196: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	129, // 197: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	115, // 198: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	96,  // 199: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	121, // 200: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	128, // 201: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	125, // 202: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	129, // 203: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	126, // 204: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	109, // 205: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	129, // 206: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 207: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	109, // 208: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	131, // 209: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	130, // 210: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	102, // 211: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	101, // 212: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 213: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	45,  // 214: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 215: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 216: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	136, // 217: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	136, // 218: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	141, // 219: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	148, // 220: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	147, // 221: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 222: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 223: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 224: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 225: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 226: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	150, // 227: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 228: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	151, // 229: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 230: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 231: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	149, // 232: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	149, // 233: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	155, // 234: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 235: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	151, // 236: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	152, // 237: muster.v1.Push.self:type_name -> muster.v1.Self
-	153, // 238: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	154, // 239: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	156, // 240: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	157, // 241: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	158, // 242: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	146, // 243: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	136, // 244: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	129, // 245: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	125, // 246: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	117, // 247: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	109, // 248: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	101, // 249: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	112, // 250: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	79,  // 251: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	63,  // 252: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	160, // 253: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	160, // 254: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	160, // 255: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	160, // 256: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	160, // 257: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	160, // 258: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 259: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 260: muster.v1.http:type_name -> muster.v1.Route
-	261, // [261:261] is the sub-list for method output_type
-	261, // [261:261] is the sub-list for method input_type
-	259, // [259:261] is the sub-list for extension type_name
-	253, // [253:259] is the sub-list for extension extendee
-	0,   // [0:253] is the sub-list for field type_name
+	63,  // 179: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	64,  // 180: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	81,  // 181: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	64,  // 182: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	63,  // 183: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	67,  // 184: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	71,  // 185: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 186: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	75,  // 187: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	77,  // 188: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	78,  // 189: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	76,  // 190: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 191: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 192: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	78,  // 193: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	80,  // 194: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	81,  // 195: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	95,  // 196: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	102, // 197: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	129, // 198: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	115, // 199: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	96,  // 200: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	121, // 201: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	128, // 202: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	125, // 203: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	129, // 204: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	126, // 205: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	109, // 206: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	129, // 207: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 208: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	109, // 209: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	133, // 210: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	132, // 211: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	102, // 212: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	101, // 213: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 214: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	130, // 215: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	45,  // 216: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 217: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 218: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	138, // 219: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	138, // 220: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	143, // 221: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	150, // 222: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	149, // 223: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 224: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 225: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 226: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 227: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 228: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	152, // 229: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 230: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	153, // 231: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 232: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 233: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	151, // 234: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	151, // 235: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	157, // 236: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 237: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	153, // 238: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	154, // 239: muster.v1.Push.self:type_name -> muster.v1.Self
+	155, // 240: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	156, // 241: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	158, // 242: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	159, // 243: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	160, // 244: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	148, // 245: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	138, // 246: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	129, // 247: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	125, // 248: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	117, // 249: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	109, // 250: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	101, // 251: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	112, // 252: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	79,  // 253: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	63,  // 254: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	131, // 255: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	162, // 256: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	162, // 257: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	162, // 258: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	162, // 259: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	162, // 260: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	162, // 261: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 262: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 263: muster.v1.http:type_name -> muster.v1.Route
+	264, // [264:264] is the sub-list for method output_type
+	264, // [264:264] is the sub-list for method input_type
+	262, // [262:264] is the sub-list for extension type_name
+	256, // [256:262] is the sub-list for extension extendee
+	0,   // [0:256] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -17329,7 +17578,7 @@ func file_clients_wire_muster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   152,
+			NumMessages:   154,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

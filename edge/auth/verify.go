@@ -268,7 +268,7 @@ func (v *Verifier) explain(err error, t *jwt.Token, c *Claims) *Error {
 		alg, _ := t.Header["alg"].(string)
 		return badAlgorithm(alg)
 	case errors.Is(err, jwt.ErrTokenSignatureInvalid):
-		return refuse(Signature, "token: the signature is invalid")
+		return refuse(Signature, "token: the signature is invalid; it was not signed with a key of this server")
 	case errors.Is(err, jwt.ErrTokenExpired):
 		return refuse(Expired, "token: expired at %s", c.Expires.UTC().Format(time.RFC3339))
 	case errors.Is(err, jwt.ErrTokenRequiredClaimMissing) && c.Expires.IsZero() && !v.cfg.AllowNoExpiry:

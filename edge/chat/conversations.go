@@ -147,11 +147,14 @@ func (sv *Service) followEverywhere(s *conn.Socket, all []*wire.Conversation, li
 }
 
 // deliverListChange passes on a push that is addressed to a user and not to a room: a new conversation, changed
-// settings of one, or a matchmaking ticket.
+// settings or scheduled messages of one, or a matchmaking ticket.
 func (sv *Service) deliverListChange(m *link.RoomSaid) {
 	room := m.Joined
 	for _, c := range m.Push.GetConversations() {
 		room = c.Room
+	}
+	for _, id := range m.Push.GetScheduled() {
+		room = id
 	}
 	for _, s := range sv.socketsOf(m.App, m.User) {
 		switch allowed := sv.cfg.AllowedRooms(s); {
@@ -162,10 +165,19 @@ func (sv *Service) deliverListChange(m *link.RoomSaid) {
 			}
 		case !s.Is(followsConversations) || !allowed.Has(room):
 		case m.Joined != "":
-			shard, ids := rooms.KeyFor(s, room).Shard(), []string{room}
-			sv.hub.Pass(shard, func() { sv.peers.Of(shard).follow(s, ids, nil, false) })
+			key := rooms.KeyFor(s, room)
+			sv.hub.Pass(key.Shard(), func() { sv.peers.Of(key.Shard()).followJoined(s, key) })
 		default:
 			s.Push(m.Push)
 		}
 	}
+}
+
+// followJoined makes a socket follow a room that has been added to its user's list. A socket that still follows it has
+// missed the end of the earlier membership, and with it that the settings were reset.
+func (sv *Service) followJoined(s *conn.Socket, key rooms.Key) {
+	if sv.follower(sv.followed[key.Shard()][key], s) != nil {
+		s.Push(&wire.Push{Conversations: []*wire.Conversation{{Room: key.ID, Settings: &wire.ConversationSettings{}}}})
+	}
+	sv.follow(s, []string{key.ID}, nil, false)
 }

@@ -16,6 +16,7 @@ import (
 // per frame, so batches grow as the hub gets busier.
 type batch struct {
 	entries []*wire.RoomMessage
+	trimmed []*wire.Trimmed // the latest
 	bytes   int
 	large   bool // the room is large; see largerooms.go
 	traced  []*hub.Fanout
@@ -48,6 +49,22 @@ func (sv *Service) deliver(shard uint32, m *link.RoomSaid) {
 		}
 	default:
 		sv.addToBatch(shard, key, m)
+	}
+	if !m.Large && slices.ContainsFunc(m.Push.GetMessages(), changesConversation) {
+		sv.refreshFollowers(shard, rooms.Key{App: m.App, ID: m.Room})
+	}
+}
+
+// changesConversation reports whether followers cannot derive the conversation's new state from an entry.
+func changesConversation(e *wire.RoomMessage) bool { return e.Reload != nil }
+
+// refreshFollowers sends the current state of a conversation to its followers, after the entries so far.
+func (sv *Service) refreshFollowers(shard uint32, key rooms.Key) {
+	sv.flushBatch(key)
+	if f := sv.followed[shard][key]; f != nil {
+		for _, who := range slices.Clone(f.followers) {
+			sv.markMissed(key, who.socket)
+		}
 	}
 }
 
@@ -91,6 +108,9 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomSaid) {
 		b.restricted = m
 	}
 	b.entries, b.bytes, b.large = append(b.entries, entries...), b.bytes+proto.Size(m.Push), m.Large
+	if trimmed := m.Push.GetTrimmed(); trimmed != nil {
+		b.trimmed = trimmed
+	}
 	if f := sv.hub.Out.Fanout(); f != nil {
 		b.traced = append(b.traced, f)
 	}
@@ -140,7 +160,7 @@ func (sv *Service) flushBatch(key rooms.Key) {
 	if delete(sv.batches, key); len(sv.batches) == 0 {
 		sv.flushAt = 0
 	}
-	push := &conn.Broadcast{Push: &wire.Push{Messages: b.entries}}
+	push := &conn.Broadcast{Push: &wire.Push{Messages: b.entries, Trimmed: b.trimmed}}
 	var redacted *conn.Broadcast
 	if b.restricted != nil {
 		redacted = &conn.Broadcast{Push: b.restricted.Redacted}

@@ -65,9 +65,10 @@ func setStatus(from Caller, m *wire.Status) *link.Act {
 	return &link.Act{What: &link.Act_Claim{Claim: statusIn(from, m)}}
 }
 
-// show comes last, so that a user who is seen again shows the new status at once.
+// show comes last, so that a user who is seen again shows the new status at once. A deduplicated status always
+// includes it, or a retry could undo that another device has made the user invisible since the first attempt.
 func show(from Caller, m *wire.Status) *link.Act {
-	if hidden(m) || !from.Invisible {
+	if hidden(m) || !from.Invisible && (m.ClientId == "" || !statusIn(from, m).Durable) {
 		return nil
 	}
 	return &link.Act{What: &link.Act_Invisible{Invisible: false}}

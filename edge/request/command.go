@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"math"
 
 	"muster/actors/link"
@@ -71,7 +72,7 @@ func Of(c *wire.Command) *Command { return byName[c.Name()] }
 
 // Check returns what is wrong with a request, or nil. It does not check the token's caps.
 func (l *Command) Check(from Caller, c *wire.Command) *Fault {
-	if bad := l.checkAddress(from, c); bad != nil {
+	if bad := cmp.Or(l.checkAddress(from, c), l.checkEnvelope(from, c)); bad != nil {
 		return bad
 	}
 	if l.Spec.Permission == wire.CommandSpec_BACKEND && !from.Backend {
@@ -104,12 +105,12 @@ func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 		case l.Spec.Owner != wire.CommandSpec_CLUSTER:
 			up.Shard = link.ShardOf(from.App, link.KindUser, from.User)
 		}
-		if act := up.GetAct(); act != nil && l.Spec.Owner == wire.CommandSpec_USER { // translations don't set it
-			_, clientID := l.address(from, c)
-			act.Id = encodeID(clientID)
-		}
 		if act := up.GetAct(); act != nil {
-			act.IdempotentId = encodeID(l.idempotentID(c))
+			act.IdempotentId, act.Cancel = encodeID(l.idempotentID(c)), c.Cancel
+			if l.Spec.Owner == wire.CommandSpec_USER { // translations don't set the ID
+				_, clientID := l.address(from, c)
+				identify(act, encodeID(clientID))
+			}
 		}
 		list = append(list, up)
 	}

@@ -28,6 +28,8 @@ func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
 	switch changes := m.Cancel || m.Due != 0 || m.Body != ""; {
 	case changes != (m.ClientId != "") || m.Preview != "" && m.Body == "":
 		return Bad("scheduled: use client_id together with cancel, due or body; preview requires body")
+	case m.ChangeId != "" && !changes:
+		return Bad("scheduled.change_id: requires cancel, due or body")
 	case m.Limit > wire.MaxScheduled:
 		return Bad("scheduled.limit: must be at most %d", wire.MaxScheduled)
 	case m.Cancel && (m.Due != 0 || m.Body != ""):

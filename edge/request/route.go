@@ -31,8 +31,8 @@ var translations = map[string]exchange{
 	"webpush.key": {[]ask{askWebpushKey}, webpushKeyReply},
 }
 
-// acts wraps functions that translate a method's message into changes of the caller's user. A command that is
-// deduplicated must become one change, because its client_id is recorded with the first.
+// acts wraps functions that translate a method's message into changes of the caller's user. If a command
+// becomes several changes, identify must give each its own ID.
 func acts[M any](of func(*wire.Command) M, translate ...func(Caller, M) *link.Act) (asks []ask) {
 	for _, f := range translate {
 		asks = append(asks, func(from Caller, c *wire.Command) *link.Up {
@@ -81,6 +81,23 @@ func encodeID(clientID string) []byte {
 	return id[:]
 }
 
+// identify sets the ID under which a change of the user is deduplicated. id is the command's client ID, or nil.
+func identify(act *link.Act, id []byte) {
+	switch what := act.What.(type) {
+	case *link.Act_Invisible: // it accompanies the claim of a status
+		if id != nil {
+			id[9] ^= 0xff // a random byte, far from those that a monotonic generator increments
+		}
+	case *link.Act_Claim:
+		// Only the session's current socket can set such a claim, and a retry in a new session must set it again.
+		if act.Session != "" && !what.Claim.Durable {
+			act.IdempotentId = id
+			return
+		}
+	}
+	act.Id = id
+}
+
 // idempotentID returns the client_id of a command that is not deduplicated, so that a rejection can be recorded. That
 // of scheduled names a message instead.
 func (l *Command) idempotentID(c *wire.Command) string {
@@ -110,6 +127,8 @@ func (l *Command) address(from Caller, c *wire.Command) (room, clientID string) 
 	m := l.message(c)
 	if l.Spec.Deduplicates() {
 		clientID = m.(interface{ GetClientId() string }).GetClientId()
+	} else {
+		clientID = c.GetScheduled().GetChangeId()
 	}
 	switch l.Spec.Owner {
 	case wire.CommandSpec_QUEUE:
@@ -165,6 +184,21 @@ func (l *Command) checkAddress(from Caller, c *wire.Command) *Fault {
 	if clientID = cmp.Or(clientID, l.idempotentID(c)); clientID != "" {
 		if _, good := ClientID(clientID); !good {
 			return Bad("client_id: must be a UUIDv7 or a ULID").In(l.Name)
+		}
+	}
+	return nil
+}
+
+// checkEnvelope validates the fields that a command has beside its method.
+func (l *Command) checkEnvelope(from Caller, c *wire.Command) *Fault {
+	if c.Cancel {
+		if _, clientID := l.address(from, c); clientID == "" {
+			return Bad("cancel: requires a deduplicated command with a client_id")
+		}
+	}
+	if c.Epoch != "" {
+		if _, valid := wire.ParseEpoch(c.Epoch); !valid || l.Spec.Owner != wire.CommandSpec_ROOM {
+			return Bad("epoch: must be 16 hexadecimal digits, and requires a command for a room")
 		}
 	}
 	return nil

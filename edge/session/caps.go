@@ -75,6 +75,12 @@ func (sv *Service) enforceCaps(s *conn.Socket, then func()) {
 	g.Done(sv.hub)
 }
 
+// deniedSubscriptions returns the commands whose subscriptions enforceCaps ends for a socket.
+func (d *Dispatcher) deniedSubscriptions(s *conn.Socket) []string {
+	all := []string{"watch", "room.enter", "conversations", "lobby.list"}
+	return slices.DeleteFunc(all, func(name string) bool { return d.allowsAny(s, name) })
+}
+
 // endClaims ends the status claims that belong to g's session, except for that of the command status if keepStatus is
 // set. If a request is lost, the next announcement omits its claim.
 func (sv *Service) endClaims(g *hub.Gather, keepStatus bool) {

@@ -153,6 +153,7 @@ func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.C
 	d.setToken(s, claims)
 	d.initIdle(s, m)
 	s.Set(conn.Inactive, m.Inactive)
+	s.Set(resendsRejected, declaresResends(m))
 	s.DetectFirstGoClient(m)
 }
 
@@ -253,7 +254,7 @@ func (sv *Service) finishConnect(o *opener) {
 			r.SessionId, r.Resumed, r.User, r.ExpAt = s.Session.ID, a.Resumed, s.User.Key.ID, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
 			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), sv.cfg.AnyUser()
-			if a.Self != nil {
+			if r.Revision = wire.Revision; a.Self != nil {
 				r.Self = selfOf(o.attached.Term, a.Self)
 			}
 			if o.outbox != nil {

@@ -20,6 +20,7 @@ type publication struct {
 	id       uint64 // of the command
 	to       conn.UserKey
 	entry    *link.Publish
+	cancel   bool // see wire.Command.Cancel
 	tries    int
 	deadline int64 // clock ms
 	span     *tracing.Span
@@ -28,7 +29,7 @@ type publication struct {
 func (sv *Service) publishCommand(s *conn.Socket, c *wire.Command) *request.Fault {
 	m := c.GetPublish()
 	p := &publication{
-		socket: s, id: c.Id, to: conn.UserKey{App: s.User.Key.App, ID: m.User},
+		socket: s, id: c.Id, cancel: c.Cancel, to: conn.UserKey{App: s.User.Key.App, ID: m.User},
 		entry: request.Entry(sv.all.caller(s), m), deadline: sv.hub.Now() + publishTimeout, span: sv.takeSpan(s, c),
 	}
 	shard := p.to.Shard()
@@ -42,7 +43,7 @@ func (sv *Service) sendPublication(p *publication) {
 		return
 	}
 	p.tries++
-	act := &link.Act{App: p.to.App, User: p.to.ID, What: &link.Act_Publish{Publish: p.entry}}
+	act := &link.Act{App: p.to.App, User: p.to.ID, What: &link.Act_Publish{Publish: p.entry}, Cancel: p.cancel}
 	up := &link.Up{Body: &link.Up_Act{Act: act}}
 	sv.hub.Call(p.to.Shard(), up, p.span, func(d *link.Down) { sv.finishPublication(p, d) })
 }

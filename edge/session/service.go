@@ -174,19 +174,28 @@ func (sv *Service) caller(s *conn.Socket) request.Caller {
 	return from
 }
 
+// resendsRejected marks a socket whose client resends a rejected message under the same client_id on purpose.
+var resendsRejected = conn.NewFlag()
+
+// declaresResends returns the value for resendsRejected. Releases of the JavaScript SDK that predate the field resend
+// without declaring it. They are recognized by their name or device class, of which an application can replace one.
+func declaresResends(m *wire.Connect) bool {
+	if m.Resends != nil {
+		return *m.Resends
+	}
+	const year2001 = 1e12 // their attempts are Unix ms
+	return m.Attempt >= year2001 &&
+		(m.Client == "muster.js" || m.Client != "" && m.Class == wire.DeviceClass_DEVICE_CLASS_WEB)
+}
+
 var neverResends = &link.Resender{}
 
-// resenderOf returns nil unless a command is a message. The result is empty unless it is from the JavaScript SDK, which
-// resends a rejected message with the same client_id when the user asks it to. An application can replace either the
-// SDK's name or its device class.
+// resenderOf returns link.Act.Resender for a command.
 func resenderOf(s *conn.Socket, c *wire.Command) *link.Resender {
-	const year2001 = 1e12 // the SDK's attempts are Unix ms
-	name, class := s.Session.Client, wire.DeviceClass(s.Session.Class)
-	isSDK := name == "muster.js" || name != "" && class == wire.DeviceClass_DEVICE_CLASS_WEB
 	switch {
 	case c.GetSend() == nil:
 		return nil
-	case !isSDK || s.Session.Attempt < year2001:
+	case !s.Is(resendsRejected):
 		return neverResends
 	}
 	return &link.Resender{Device: link.Mark(s.Session.Device), Attempt: s.Session.Attempt}

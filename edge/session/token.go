@@ -64,7 +64,7 @@ func (d *Dispatcher) authenticateSocket(s *conn.Socket, id uint64, token string)
 	case wire.CodeNotReady:
 		s.Close(conn.CloseReason{Code: wire.CloseInternal, Cause: link.Cause_SILENCE, Retry: time.Second})
 	default:
-		s.Close(conn.CloseReason{Code: wire.CloseUnauthorized, Cause: link.Cause_REVOKED_TOKEN})
+		s.Close(conn.CloseReason{Code: wire.CloseUnauthorized, Text: bad.Message, Cause: link.Cause_REVOKED_TOKEN})
 	}
 	return claims, false
 }
@@ -124,7 +124,7 @@ func (sv *Service) reattach(s *conn.Socket, id uint64, claims *auth.Claims) {
 	s.CheckTimers()
 	up := &link.Up{Body: &link.Up_Attach{Attach: sv.attachMessage(s, true)}}
 	sv.hub.Call(s.User.Shard, up, nil, func(d *link.Down) {
-		sv.enforceCaps(s, func() { replyToRefresh(s, id, claims, d.GetAttached()) })
+		sv.enforceCaps(s, func() { sv.replyToRefresh(s, id, claims, d.GetAttached()) })
 		if a := d.GetAttached(); a != nil && a.Code == link.Code_OK {
 			sv.postOutbox(s, a.Outbox)
 		}
@@ -132,7 +132,7 @@ func (sv *Service) reattach(s *conn.Socket, id uint64, claims *auth.Claims) {
 }
 
 // replyToRefresh passes on the shard's answer, which is nil if there was none.
-func replyToRefresh(s *conn.Socket, id uint64, claims *auth.Claims, a *link.Attached) {
+func (sv *Service) replyToRefresh(s *conn.Socket, id uint64, claims *auth.Claims, a *link.Attached) {
 	switch {
 	case a == nil:
 		s.Reject(id, wire.CodeMoving.Error("", request.RetryDelay))
@@ -142,6 +142,7 @@ func replyToRefresh(s *conn.Socket, id uint64, claims *auth.Claims, a *link.Atta
 	case a.Code != link.Code_OK:
 		s.Reject(id, publish.Refusal(a.Code).Error(a.Message, request.RetryDelay))
 	default:
-		s.Send(&wire.Reply{Id: id, Body: &wire.Reply_Refresh{Refresh: &wire.RefreshReply{ExpAt: expiryOf(claims)}}})
+		r := &wire.RefreshReply{ExpAt: expiryOf(claims), Denied: sv.all.deniedSubscriptions(s)}
+		s.Send(&wire.Reply{Id: id, Body: &wire.Reply_Refresh{Refresh: r}})
 	}
 }

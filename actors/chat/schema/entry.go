@@ -69,7 +69,7 @@ func (e *Entry) SkipBack(first uint64, member uint32, read func(offset uint64) *
 
 // Placeholder returns an entry without its content, for recipients who may only know that its offset is taken.
 func Placeholder(m *wire.RoomMessage) *wire.RoomMessage {
-	return &wire.RoomMessage{Room: m.Room, Offset: m.Offset, At: m.At, Count: m.Count}
+	return &wire.RoomMessage{Room: m.Room, Offset: m.Offset, At: m.At, Count: m.Count, Reload: m.Reload}
 }
 
 // CopyContent gives a message, or an entry that edits it, the content of src. That closes a streamed message.

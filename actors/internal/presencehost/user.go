@@ -243,11 +243,12 @@ func (u *user) execute(
 	if _, publishes := in.(presence.Publish); act == nil && !publishes { // most inputs have no client ID
 		return u.state.Step(now, in), nil
 	}
-	outcomes, applied := &u.host.storage.Outcomes, attempt != nil && attempt.Known != nil
+	outcomes, deduplicated := &u.host.storage.Outcomes, attempt != nil
+	applied := deduplicated && presence.Applied(u.state, presence.OwnCommands, attempt.ID, attempt.Known)
 	request := shard.Request{To: u.Name(), Caller: u.Key.User, ID: shard.RequestID(act), Content: act}
 	if p, ok := in.(presence.Publish); ok {
 		request.Caller, request.ID, request.Backend = p.Sender, kernel.ClientID(p.ID), p.Sender == ""
-		applied = p.Known != nil
+		deduplicated, applied = true, presence.Applied(u.state, p.Sender, p.ID, p.Known)
 	}
 	_, undoes := in.(presence.TransferRefused) // the second half of a command whose ID is recorded as applied
 	switch earlier, stale := outcomes.Recall(&request, now); {
@@ -257,6 +258,8 @@ func (u *user) execute(
 		return u.skip(outcomes.Replay(earlier), now), nil
 	case stale && !applied:
 		return u.skip(shard.StaleID(), now), nil
+	case act.GetCancel() && deduplicated && !applied:
+		out = u.skip(shard.Cancelled(), now)
 	case attempt == nil:
 		out = u.state.Step(now, in)
 	default:

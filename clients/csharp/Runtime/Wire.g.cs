@@ -39,6 +39,10 @@ namespace Muster {
 	public sealed class Command : Message {
 		/// <summary>A number greater than 0 requests a reply with the same `id`. With 0 or no `id`, the server sends no reply.</summary>
 		public ulong Id;
+		/// <summary>Cancels an earlier copy of this command whose outcome is unknown. If a copy was already applied, the reply is that of a retry. Otherwise the command fails with `CONFLICT`, and so do all copies that arrive later. Only for a deduplicated command with a `client_id`. A server without `revision` ignores this field and runs the command.</summary>
+		public bool Cancel;
+		/// <summary>For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset.</summary>
+		public string Epoch = "";
 		public Connect Connect;
 		public Refresh Refresh;
 		public Bye Bye;
@@ -108,6 +112,8 @@ namespace Muster {
 
 		public static Command FromJson(JsonValue json) => !Codec.Has(json) ? null : new Command {
 			Id = Codec.Uint64(json["id"]),
+			Cancel = Codec.Bool(json["cancel"]),
+			Epoch = Codec.String(json["epoch"]),
 			Connect = Muster.Connect.FromJson(json["connect"]),
 			Refresh = Muster.Refresh.FromJson(json["refresh"]),
 			Bye = Muster.Bye.FromJson(json["bye"]),
@@ -178,6 +184,8 @@ namespace Muster {
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "id", Id);
+			Codec.Put(json, "cancel", Cancel);
+			Codec.Put(json, "epoch", Epoch);
 			Codec.Put(json, "connect", Connect);
 			Codec.Put(json, "refresh", Refresh);
 			Codec.Put(json, "bye", Bye);
@@ -553,6 +561,8 @@ namespace Muster {
 		public bool Away;
 		/// <summary>Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes.</summary>
 		public bool Conversations;
+		/// <summary>Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.</summary>
+		public bool? Resends;
 
 		internal override string Method => "connect";
 		internal override Repeat Repeat => Repeat.Never;
@@ -573,6 +583,7 @@ namespace Muster {
 			Contacts = Codec.Bool(json["contacts"]),
 			Away = Codec.Bool(json["away"]),
 			Conversations = Codec.Bool(json["conversations"]),
+			Resends = json["resends"].IsNull ? (bool?)null : Codec.Bool(json["resends"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -591,6 +602,7 @@ namespace Muster {
 			Codec.Put(json, "contacts", Contacts);
 			Codec.Put(json, "away", Away);
 			Codec.Put(json, "conversations", Conversations);
+			Codec.Put(json, "resends", Resends);
 			return json;
 		}
 	}
@@ -646,6 +658,8 @@ namespace Muster {
 		public ConversationsReply Conversations;
 		/// <summary>True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`.</summary>
 		public bool MadeRooms;
+		/// <summary>The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Absent on earlier servers.</summary>
+		public uint Revision;
 
 		public static ConnectReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConnectReply {
 			SessionId = Codec.String(json["session_id"]),
@@ -663,6 +677,7 @@ namespace Muster {
 			Outbox = Muster.OutboxPush.FromJson(json["outbox"]),
 			Conversations = Muster.ConversationsReply.FromJson(json["conversations"]),
 			MadeRooms = Codec.Bool(json["made_rooms"]),
+			Revision = Codec.Uint32(json["revision"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -681,6 +696,7 @@ namespace Muster {
 			Codec.Put(json, "outbox", Outbox);
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "made_rooms", MadeRooms);
+			Codec.Put(json, "revision", Revision);
 			return json;
 		}
 	}
@@ -707,13 +723,17 @@ namespace Muster {
 	public sealed class RefreshReply : Message {
 		/// <summary>When the new token expires, in Unix milliseconds. 0 if it never expires.</summary>
 		public ulong ExpAt;
+		/// <summary>Those of `watch`, `room.enter`, `conversations` and `lobby.list` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them.</summary>
+		public List<string> Denied = new List<string>();
 
 		public static RefreshReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new RefreshReply {
 			ExpAt = Codec.Uint64(json["exp_at"]),
+			Denied = Codec.List(json["denied"], v => Codec.String(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "exp_at", ExpAt);
+			Codec.Put(json, "denied", Denied);
 			return json;
 		}
 	}
@@ -873,11 +893,11 @@ namespace Muster {
 		public string Emoji = "";
 		/// <summary>How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`.</summary>
 		public ulong TtlMs;
-		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "status";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.Status;
 		public static Status FromJson(JsonValue json) => !Codec.Has(json) ? null : new Status {
 			State = Codec.String(json["state"]),
@@ -915,11 +935,11 @@ namespace Muster {
 		public uint? Priority;
 		/// <summary>How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes.</summary>
 		public ulong TtlMs;
-		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "claim";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.Claim;
 		public static Claim FromJson(JsonValue json) => !Codec.Has(json) ? null : new Claim {
 			Id = Codec.String(json["id"]),
@@ -951,11 +971,11 @@ namespace Muster {
 	public sealed class ClaimEnd : Request<Empty> {
 		/// <summary>The ID of the claim to remove.</summary>
 		public string Id = "";
-		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
 		public string ClientId = "";
 
 		internal override string Method => "claim.end";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.ClaimEnd;
 		public static ClaimEnd FromJson(JsonValue json) => !Codec.Has(json) ? null : new ClaimEnd {
 			Id = Codec.String(json["id"]),
@@ -1048,7 +1068,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "audience";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.Audience;
 		public static Audience FromJson(JsonValue json) => !Codec.Has(json) ? null : new Audience {
 			State = Muster.Rule.FromJson(json["state"]),
@@ -2063,15 +2083,19 @@ namespace Muster {
 		public List<OwnSeat> Seats = new List<OwnSeat>();
 		/// <summary>The user's matchmaking tickets.</summary>
 		public List<Ticket> Tickets = new List<Ticket>();
+		/// <summary>The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user.</summary>
+		public List<Ticket> Ended = new List<Ticket>();
 
 		public static LobbyMineReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyMineReply {
 			Seats = Codec.List(json["seats"], v => Muster.OwnSeat.FromJson(v)),
 			Tickets = Codec.List(json["tickets"], v => Muster.Ticket.FromJson(v)),
+			Ended = Codec.List(json["ended"], v => Muster.Ticket.FromJson(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "seats", Seats);
 			Codec.Put(json, "tickets", Tickets);
+			Codec.Put(json, "ended", Ended);
 			return json;
 		}
 	}
@@ -2113,7 +2137,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "queue.join";
-		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Ticket AnswerIn(Reply reply) => reply.QueueJoin;
 		public static QueueJoin FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueJoin {
 			Pool = Codec.String(json["pool"]),
@@ -2145,7 +2169,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "queue.leave";
-		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.QueueLeave;
 		public static QueueLeave FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueLeave {
 			Pool = Codec.String(json["pool"]),
@@ -3745,6 +3769,8 @@ namespace Muster {
 		public uint Limit;
 		/// <summary>The pagination cursor: the `next` value of the previous page.</summary>
 		public string After = "";
+		/// <summary>An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time. The change is applied only once, even if a copy of it arrives late.</summary>
+		public string ChangeId = "";
 
 		internal override string Method => "scheduled";
 		internal override Repeat Repeat => Repeat.Never;
@@ -3758,6 +3784,7 @@ namespace Muster {
 			Preview = Codec.String(json["preview"]),
 			Limit = Codec.Uint32(json["limit"]),
 			After = Codec.String(json["after"]),
+			ChangeId = Codec.String(json["change_id"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3769,6 +3796,7 @@ namespace Muster {
 			Codec.Put(json, "preview", Preview);
 			Codec.Put(json, "limit", Limit);
 			Codec.Put(json, "after", After);
+			Codec.Put(json, "change_id", ChangeId);
 			return json;
 		}
 	}
@@ -4075,6 +4103,8 @@ namespace Muster {
 		public Ticks Ticks;
 		/// <summary>The offset up to which the room has recorded delivery to this user. Present with `ticks`. Advance it with the `ack` command.</summary>
 		public ulong Acked;
+		/// <summary>The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1.</summary>
+		public ulong First;
 
 		public static Conversation FromJson(JsonValue json) => !Codec.Has(json) ? null : new Conversation {
 			Room = Codec.String(json["room"]),
@@ -4091,6 +4121,7 @@ namespace Muster {
 			Large = Codec.Bool(json["large"]),
 			Ticks = Muster.Ticks.FromJson(json["ticks"]),
 			Acked = Codec.Uint64(json["acked"]),
+			First = Codec.Uint64(json["first"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4108,6 +4139,7 @@ namespace Muster {
 			Codec.Put(json, "large", Large);
 			Codec.Put(json, "ticks", Ticks);
 			Codec.Put(json, "acked", Acked);
+			Codec.Put(json, "first", First);
 			return json;
 		}
 	}
@@ -4151,7 +4183,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "conversation";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.Conversation;
 		public static ConversationSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConversationSet {
 			Room = Codec.String(json["room"]),
@@ -4284,6 +4316,8 @@ namespace Muster {
 		public bool Erased;
 		/// <summary>True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no `from` if your backend made the change, or if a pinned message was deleted, erased or expired.</summary>
 		public bool PinsChanged;
+		/// <summary>Set if the room has changed in a way that no entry describes, for example because a user was erased. It can appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins.</summary>
+		public Reload Reload;
 
 		public static RoomMessage FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomMessage {
 			Room = Codec.String(json["room"]),
@@ -4313,6 +4347,7 @@ namespace Muster {
 			Lobby = Muster.LobbyStatus.FromJson(json["lobby"]),
 			Erased = Codec.Bool(json["erased"]),
 			PinsChanged = Codec.Bool(json["pins_changed"]),
+			Reload = Muster.Reload.FromJson(json["reload"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -4343,6 +4378,45 @@ namespace Muster {
 			Codec.Put(json, "lobby", Lobby);
 			Codec.Put(json, "erased", Erased);
 			Codec.Put(json, "pins_changed", PinsChanged);
+			Codec.Put(json, "reload", Reload);
+			return json;
+		}
+	}
+
+	/// <summary>Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none has.</summary>
+	public sealed class Reload : Message {
+		/// <summary>The first offset of the range.</summary>
+		public ulong From;
+		/// <summary>The last offset of the range, inclusive.</summary>
+		public ulong To;
+
+		public static Reload FromJson(JsonValue json) => !Codec.Has(json) ? null : new Reload {
+			From = Codec.Uint64(json["from"]),
+			To = Codec.Uint64(json["to"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "from", From);
+			Codec.Put(json, "to", To);
+			return json;
+		}
+	}
+
+	/// <summary>Trimmed reports that the oldest entries of a room's log are no longer available.</summary>
+	public sealed class Trimmed : Message {
+		/// <summary>The room ID.</summary>
+		public string Room = "";
+		/// <summary>The offset of the oldest available entry. Discard the entries before it.</summary>
+		public ulong First;
+
+		public static Trimmed FromJson(JsonValue json) => !Codec.Has(json) ? null : new Trimmed {
+			Room = Codec.String(json["room"]),
+			First = Codec.Uint64(json["first"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "first", First);
 			return json;
 		}
 	}
@@ -4411,7 +4485,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "contact";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override ContactReply AnswerIn(Reply reply) => reply.Contact;
 		public static Contact FromJson(JsonValue json) => !Codec.Has(json) ? null : new Contact {
 			User = Codec.String(json["user"]),
@@ -4528,7 +4602,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "block";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.Block;
 		public static Block FromJson(JsonValue json) => !Codec.Has(json) ? null : new Block {
 			Add = Codec.List(json["add"], v => Codec.String(v)),
@@ -4668,7 +4742,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "notify_when";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.NotifyWhen;
 		public static NotifyWhen FromJson(JsonValue json) => !Codec.Has(json) ? null : new NotifyWhen {
 			User = Codec.String(json["user"]),
@@ -4700,7 +4774,7 @@ namespace Muster {
 		public string ClientId = "";
 
 		internal override string Method => "device";
-		internal override Repeat Repeat => Repeat.Never;
+		internal override Repeat Repeat => Repeat.UnderOneId;
 		internal override Empty AnswerIn(Reply reply) => reply.Device;
 		public static Device FromJson(JsonValue json) => !Codec.Has(json) ? null : new Device {
 			Provider = Codec.String(json["provider"]),
@@ -5190,6 +5264,10 @@ namespace Muster {
 		public LobbyPage Lobbies;
 		/// <summary>The new state of one of the user's matchmaking tickets.</summary>
 		public Ticket Ticket;
+		/// <summary>The rooms whose oldest entries have expired, among those that the session has entered or subscribes to.</summary>
+		public List<Trimmed> Trimmed = new List<Trimmed>();
+		/// <summary>The rooms in which the user's scheduled messages have changed. Fetch them again with `scheduled`. Sent to sessions that subscribe to conversations.</summary>
+		public List<string> Scheduled = new List<string>();
 
 		public static Push FromJson(JsonValue json) => !Codec.Has(json) ? null : new Push {
 			Presence = Codec.List(json["presence"], v => Muster.Presence.FromJson(v)),
@@ -5211,6 +5289,8 @@ namespace Muster {
 			Append = Codec.List(json["append"], v => Muster.AppendPush.FromJson(v)),
 			Lobbies = Muster.LobbyPage.FromJson(json["lobbies"]),
 			Ticket = Muster.Ticket.FromJson(json["ticket"]),
+			Trimmed = Codec.List(json["trimmed"], v => Muster.Trimmed.FromJson(v)),
+			Scheduled = Codec.List(json["scheduled"], v => Codec.String(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -5233,6 +5313,8 @@ namespace Muster {
 			Codec.Put(json, "append", Append);
 			Codec.Put(json, "lobbies", Lobbies);
 			Codec.Put(json, "ticket", Ticket);
+			Codec.Put(json, "trimmed", Trimmed);
+			Codec.Put(json, "scheduled", Scheduled);
 			return json;
 		}
 	}

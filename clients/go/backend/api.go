@@ -749,6 +749,7 @@ func (c *Client) SetClaim(ctx context.Context, user string, r SetClaimRequest) e
 		method: "POST", path: "/v1/users/{id}/claims",
 		args: []any{user},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -757,6 +758,7 @@ func (c *Client) EndClaim(ctx context.Context, user string, claim string) error 
 	return c.act(ctx, call{
 		method: "DELETE", path: "/v1/users/{id}/claims/{claim}",
 		args:    []any{user, claim},
+		id:      new(string),
 		queryID: true,
 	})
 }
@@ -928,6 +930,7 @@ func (c *Client) SetStatus(ctx context.Context, user string, r SetStatusRequest)
 		method: "POST", path: "/v1/users/{id}/status",
 		args: []any{user},
 		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -1188,6 +1191,9 @@ type Conversation struct {
 	// The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a
 	// later epoch is greater.
 	Epoch string `json:"epoch,omitzero"`
+	// The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is
+	// 1.
+	First int64 `json:"first,omitzero"`
 	// True if the user is no longer a member of the room. No other state is included in that case.
 	Gone bool `json:"gone,omitzero"`
 	// The offset of the latest entry in the room's log.
@@ -1888,6 +1894,8 @@ type LobbyMatch struct {
 
 // LobbyMineReply lists a user's lobby seats and matchmaking tickets.
 type LobbyMineReply struct {
+	// The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user.
+	Ended []Ticket `json:"ended,omitzero"`
 	// The user's seats in lobbies that belong to an exclusive group, oldest first.
 	Seats []OwnSeat `json:"seats,omitzero"`
 	// The user's matchmaking tickets.
@@ -2491,6 +2499,15 @@ type ReleaseTicketsRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 }
 
+// Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none
+// has.
+type Reload struct {
+	// The first offset of the range.
+	From int64 `json:"from,omitzero"`
+	// The last offset of the range, inclusive.
+	To int64 `json:"to,omitzero"`
+}
+
 // RoomState is the state of a persistent room, as the requesting user may see it.
 type RemoveMembersReply struct {
 	// True if the user has asked to join and no moderator has decided yet.
@@ -2736,6 +2753,9 @@ type RoomMessage struct {
 	Reacted []Reacted `json:"reacted,omitzero"`
 	// The message's reactions, one for each key.
 	Reactions []Reaction `json:"reactions,omitzero"`
+	// Set if the room has changed in a way that no entry describes, for example because a user was erased. It can
+	// appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins.
+	Reload *Reload `json:"reload,omitzero"`
 	// The number of replies that the message has received.
 	Replies int64 `json:"replies,omitzero"`
 	// For a reply, the number of replies to the parent message up to and including this one.
@@ -2874,6 +2894,9 @@ type ScheduledRequest struct {
 	Body any `json:"body,omitzero"`
 	// If true, cancel the scheduled message.
 	Cancel bool `json:"cancel,omitzero"`
+	// An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time.
+	// The change is applied only once, even if a copy of it arrives late.
+	ChangeID string `json:"change_id,omitzero"`
 	// The `client_id` of the scheduled message to update or cancel.
 	ClientID string `json:"client_id,omitzero"`
 	// The new time to post the message, in Unix milliseconds. A message that failed is tried again at this time.

@@ -124,7 +124,7 @@ func TestRequests(t *testing.T) {
 	ctx := t.Context()
 	client, n := over("200{}")
 	client.As("a&b").History(ctx, "team:x", HistoryRequest{Limit: 2, Oldest: true})
-	client.SetClaim(ctx, "auth0|5/f", SetClaimRequest{ID: "<", Priority: new(int64(0))})
+	client.SetClaim(ctx, "auth0|5/f", SetClaimRequest{ClientID: "id", ID: "<", Priority: new(int64(0))})
 	client.Conversation(ctx, "ann", "team:x", ConversationRequest{ClientID: "id", Hidden: new(false)})
 	client.Scheduled(ctx, "ann", ScheduledRequest{Room: "team:x"})
 	client.Events(ctx, EventsRequest{Types: []string{"a", "b"}})
@@ -143,7 +143,7 @@ func TestRequests(t *testing.T) {
 	}
 	if want := []string{
 		"a/v1/rooms/team:x/messages?limit=2&oldest=true&user=a%26b",
-		`a/v1/users/auth0%7C5%2Ff/claims{"id":"<","priority":0}`,
+		`a/v1/users/auth0%7C5%2Ff/claims{"client_id":"id","id":"<","priority":0}`,
 		`a/v1/users/ann/conversations/team:x{"client_id":"id","hidden":false}`,
 		`a/v1/users/ann/scheduled{"room":"team:x"}`,
 		"a/v1/events?types=a%2Cb",

@@ -512,19 +512,27 @@ interface Commands {
         signal?: AbortSignal;
     }): Promise<wire.PingReply>;
     /** Sets or clears the user's manual status, which is the claim with the source `manual`. */
-    status(params: wire.Status, options?: {
+    status(params: Omit<wire.Status, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
-    claim(params: wire.Claim, options?: {
+    claim(params: Omit<wire.Claim, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Removes a status claim. The claim with the next highest priority takes effect. */
-    claimEnd(params: wire.ClaimEnd, options?: {
+    claimEnd(params: Omit<wire.ClaimEnd, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Holds a user's privacy rules. As a command, it changes the rules that are present and keeps the others. The user IDs in all rules and grants can total at most 512 KiB. */
-    audience(params: wire.Audience, options?: {
+    audience(params: Omit<wire.Audience, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Returns one page of a room's occupants without entering the room. */
@@ -532,7 +540,9 @@ interface Commands {
         signal?: AbortSignal;
     }): Promise<wire.RoomWindowReply>;
     /** Sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the presence fields that a privacy rule shows to `contacts`. */
-    contact(params: wire.Contact, options?: {
+    contact(params: Omit<wire.Contact, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.ContactReply>;
     /** Returns one page of the user's contacts, pending requests and blocks, sorted by user ID. */
@@ -540,7 +550,9 @@ interface Commands {
         signal?: AbortSignal;
     }): Promise<wire.ContactsReply>;
     /** Blocks or unblocks users. A block hides both users from each other and overrides all privacy rules. */
-    block(params: wire.Block, options?: {
+    block(params: Omit<wire.Block, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Adds an entry to a user's outbox, where it waits until their devices receive it. The token's `caps` must include `publish`; a token without `caps` cannot publish. */
@@ -554,11 +566,15 @@ interface Commands {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Requests a one-time notification when another user comes online. The notification is an outbox entry of the type `notify_when`, and is sent only if the requesting user may see the other user at that time. The request outlives the session. */
-    notifyWhen(params: wire.NotifyWhen, options?: {
+    notifyWhen(params: Omit<wire.NotifyWhen, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Registers this device for push notifications, or unregisters it. The registration outlives the session. */
-    device(params: wire.Device, options?: {
+    device(params: Omit<wire.Device, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Creates a persistent room, which keeps its members and messages even when nobody is connected. The user who creates the room becomes its owner. */
@@ -618,7 +634,9 @@ interface Commands {
         signal?: AbortSignal;
     }): Promise<wire.ConversationsReply>;
     /** Mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values. */
-    conversation(params: wire.ConversationSet, options?: {
+    conversation(params: Omit<wire.ConversationSet, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Updates a room's settings and document. Moderators can change the document's `public` and `members` parts. The owner can change everything except its `server` part. */
@@ -732,11 +750,15 @@ interface Commands {
         signal?: AbortSignal;
     }): Promise<wire.LobbyMineReply>;
     /** Enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it. */
-    queueJoin(params: wire.QueueJoin, options?: {
+    queueJoin(params: Omit<wire.QueueJoin, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Ticket>;
     /** Cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
-    queueLeave(params: wire.QueueLeave, options?: {
+    queueLeave(params: Omit<wire.QueueLeave, "client_id"> & {
+        client_id?: string;
+    }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
     /** Returns the length of a pool's queue and the expected wait. */
@@ -760,11 +782,11 @@ interface Commands {
         signal?: AbortSignal;
     }): Promise<wire.PinsReply>;
 }
-declare const NOT_RETRIED: readonly ["ping", "status", "claim", "claim.end", "audience", "room.window", "contact", "contacts", "block", "ack", "notify_when", "device", "history", "room.members", "read", "conversations", "conversation", "cast", "histories", "receipts", "scheduled", "webpush.key"];
-declare const IDEMPOTENT: readonly ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave", "queue.status", "pins"];
-declare const DEDUPLICATED: readonly ["publish", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "pin", "unpin"];
+declare const NOT_RETRIED: readonly ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"];
+declare const IDEMPOTENT: readonly ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
+declare const DEDUPLICATED: readonly ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
-interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked"> & wire.ConversationSettings>> {
+interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked" | "first"> & wire.ConversationSettings>> {
     /** The other user, if this is a direct room. */
     readonly user?: string | undefined;
     /** The last message, without its body. Display its `preview`. */
@@ -1043,6 +1065,10 @@ export type Bucket = "recently" | "week" | "month" | "long_ago";
 export interface Command {
     /** A number greater than 0 requests a reply with the same `id`. With 0 or no `id`, the server sends no reply. */
     id?: number;
+    /** Cancels an earlier copy of this command whose outcome is unknown. If a copy was already applied, the reply is that of a retry. Otherwise the command fails with `CONFLICT`, and so do all copies that arrive later. Only for a deduplicated command with a `client_id`. A server without `revision` ignores this field and runs the command. */
+    cancel?: boolean;
+    /** For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset. */
+    epoch?: string;
     connect?: Connect;
     refresh?: Refresh;
     bye?: Bye;
@@ -1236,6 +1262,8 @@ export interface Connect {
     away?: boolean;
     /** Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes. */
     conversations?: boolean;
+    /** Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK. */
+    resends?: boolean;
 }
 /** OutboxPosition records how far a device has read the user's outbox. */
 export interface OutboxPosition {
@@ -1276,6 +1304,8 @@ export interface ConnectReply {
     conversations?: ConversationsReply;
     /** True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`. */
     made_rooms?: boolean;
+    /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Absent on earlier servers. */
+    revision?: number;
 }
 /** Refresh replaces the token of a live session, so that the session can outlast the old token. Before the reply, the session loses the watches, rooms, subscriptions and status claims that the new token's `caps` do not allow. */
 export interface Refresh {
@@ -1286,6 +1316,8 @@ export interface Refresh {
 export interface RefreshReply {
     /** When the new token expires, in Unix milliseconds. 0 if it never expires. */
     exp_at?: number;
+    /** Those of `watch`, `room.enter`, `conversations` and `lobby.list` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them. */
+    denied?: string[];
 }
 /** Bye ends the session immediately, without a grace period. */
 export type Bye = Record<string, never>;
@@ -1344,7 +1376,7 @@ export interface Status {
     emoji?: string;
     /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
     ttl_ms?: number;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
     client_id?: string;
 }
 /** Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
@@ -1365,14 +1397,14 @@ export interface Claim {
     priority?: number;
     /** How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes. */
     ttl_ms?: number;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
     client_id?: string;
 }
 /** ClaimEnd removes a status claim. The claim with the next highest priority takes effect. */
 export interface ClaimEnd {
     /** The ID of the claim to remove. */
     id: string;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
     client_id?: string;
 }
 /** Activity reports user input, which keeps the device from becoming away. */
@@ -1828,6 +1860,8 @@ export interface LobbyMineReply {
     seats?: OwnSeat[];
     /** The user's matchmaking tickets. */
     tickets?: Ticket[];
+    /** The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user. */
+    ended?: Ticket[];
 }
 /** OwnSeat identifies a lobby in which the user has a seat. */
 export interface OwnSeat {
@@ -2498,6 +2532,8 @@ export interface Scheduled {
     limit?: number;
     /** The pagination cursor: the `next` value of the previous page. */
     after?: string;
+    /** An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time. The change is applied only once, even if a copy of it arrives late. */
+    change_id?: string;
 }
 /** ScheduledReply lists a user's scheduled messages. */
 export interface ScheduledReply {
@@ -2630,6 +2666,8 @@ export interface Conversation {
     ticks?: Ticks;
     /** The offset up to which the room has recorded delivery to this user. Present with `ticks`. Advance it with the `ack` command. */
     acked?: number;
+    /** The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1. */
+    first?: number;
 }
 /** ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's devices. */
 export interface ConversationSettings {
@@ -2736,6 +2774,22 @@ export interface RoomMessage {
     erased?: boolean;
     /** True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no `from` if your backend made the change, or if a pinned message was deleted, erased or expired. */
     pins_changed?: boolean;
+    /** Set if the room has changed in a way that no entry describes, for example because a user was erased. It can appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins. */
+    reload?: Reload;
+}
+/** Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none has. */
+export interface Reload {
+    /** The first offset of the range. */
+    from?: number;
+    /** The last offset of the range, inclusive. */
+    to?: number;
+}
+/** Trimmed reports that the oldest entries of a room's log are no longer available. */
+export interface Trimmed {
+    /** The room ID. */
+    room: string;
+    /** The offset of the oldest available entry. Discard the entries before it. */
+    first: number;
 }
 /** RoomChange describes an update to a room, in the format of the `room.set` command. */
 export interface RoomChange {
@@ -3093,6 +3147,10 @@ export interface Push {
     lobbies?: LobbyPage;
     /** The new state of one of the user's matchmaking tickets. */
     ticket?: Ticket;
+    /** The rooms whose oldest entries have expired, among those that the session has entered or subscribes to. */
+    trimmed?: Trimmed[];
+    /** The rooms in which the user's scheduled messages have changed. Fetch them again with `scheduled`. Sent to sessions that subscribe to conversations. */
+    scheduled?: string[];
 }
 }
 /** The `detail` of the `room` event: a change of occupants, or the error that removed the client from the room. */
@@ -3125,7 +3183,7 @@ interface Socket {
     close(code?: number, reason?: string): void;
 }
 /** The name of a protocol command. */
-type Method = Exclude<keyof wire.Command, "id">;
+type Method = Exclude<keyof wire.Command, "id" | "cancel" | "epoch">;
 type Params<M extends Method> = NonNullable<wire.Command[M]>;
 type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
 /** The commands that are safe to retry, either by their `client_id` or because they are idempotent. */

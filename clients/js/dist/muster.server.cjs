@@ -812,7 +812,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/claims",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	endClaim(user, claim, options) {
@@ -820,6 +821,7 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/users/{id}/claims/{claim}",
 			args: [user, claim],
+			id: true,
 			queryId: true
 		}, void 0, options);
 	}
@@ -959,7 +961,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/status",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	webpushKey(options) {

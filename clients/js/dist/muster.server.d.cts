@@ -608,6 +608,11 @@ export interface Conversation {
      * later epoch is greater.
      */
     epoch?: string;
+    /**
+     * The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is
+     * 1.
+     */
+    first?: number;
     /** True if the user is no longer a member of the room. No other state is included in that case. */
     gone?: boolean;
     /** The offset of the latest entry in the room's log. */
@@ -1377,6 +1382,8 @@ export interface LobbyMatch {
 }
 /** LobbyMineReply lists a user's lobby seats and matchmaking tickets. */
 export interface LobbyMineReply {
+    /** The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user. */
+    ended?: Ticket[];
     /** The user's seats in lobbies that belong to an exclusive group, oldest first. */
     seats?: OwnSeat[];
     /** The user's matchmaking tickets. */
@@ -2011,6 +2018,16 @@ export interface ReleaseTicketsRequest {
      */
     client_id?: string;
 }
+/**
+ * Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none
+ * has.
+ */
+export interface Reload {
+    /** The first offset of the range. */
+    from?: number;
+    /** The last offset of the range, inclusive. */
+    to?: number;
+}
 /** RoomState is the state of a persistent room, as the requesting user may see it. */
 export interface RemoveMembersReply {
     /** True if the user has asked to join and no moderator has decided yet. */
@@ -2277,6 +2294,11 @@ export interface RoomMessage {
     reacted?: Reacted[];
     /** The message's reactions, one for each key. */
     reactions?: Reaction[];
+    /**
+     * Set if the room has changed in a way that no entry describes, for example because a user was erased. It can
+     * appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins.
+     */
+    reload?: Reload;
     /** The number of replies that the message has received. */
     replies?: number;
     /** For a reply, the number of replies to the parent message up to and including this one. */
@@ -2430,6 +2452,11 @@ export interface ScheduledRequest {
     body?: unknown;
     /** If true, cancel the scheduled message. */
     cancel?: boolean;
+    /**
+     * An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time.
+     * The change is applied only once, even if a copy of it arrives late.
+     */
+    change_id?: string;
     /** The `client_id` of the scheduled message to update or cancel. */
     client_id?: string;
     /** The new time to post the message, in Unix milliseconds. A message that failed is tried again at this time. */

@@ -1003,7 +1003,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/claims",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/** Remove a status claim. */
@@ -1012,6 +1013,7 @@ var Operations = class {
 			method: "DELETE",
 			path: "/v1/users/{id}/claims/{claim}",
 			args: [user, claim],
+			id: true,
 			queryId: true
 		}, void 0, options);
 	}
@@ -1205,7 +1207,8 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/status",
 			args: [user],
-			body: true
+			body: true,
+			id: true
 		}, request, options);
 	}
 	/** Get the public VAPID key for Web Push subscriptions. */

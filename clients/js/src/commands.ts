@@ -6,29 +6,29 @@ export interface Commands {
   /** Returns the server's current time. It also keeps proxies from closing an idle socket. */
   ping(params?: wire.Ping, options?: { signal?: AbortSignal }): Promise<wire.PingReply>;
   /** Sets or clears the user's manual status, which is the claim with the source `manual`. */
-  status(params: wire.Status, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  status(params: Omit<wire.Status, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
-  claim(params: wire.Claim, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  claim(params: Omit<wire.Claim, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Removes a status claim. The claim with the next highest priority takes effect. */
-  claimEnd(params: wire.ClaimEnd, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  claimEnd(params: Omit<wire.ClaimEnd, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Holds a user's privacy rules. As a command, it changes the rules that are present and keeps the others. The user IDs in all rules and grants can total at most 512 KiB. */
-  audience(params: wire.Audience, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  audience(params: Omit<wire.Audience, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Returns one page of a room's occupants without entering the room. */
   roomWindow(params: wire.RoomWindow, options?: { signal?: AbortSignal }): Promise<wire.RoomWindowReply>;
   /** Sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the presence fields that a privacy rule shows to `contacts`. */
-  contact(params: wire.Contact, options?: { signal?: AbortSignal }): Promise<wire.ContactReply>;
+  contact(params: Omit<wire.Contact, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.ContactReply>;
   /** Returns one page of the user's contacts, pending requests and blocks, sorted by user ID. */
   contacts(params: wire.Contacts, options?: { signal?: AbortSignal }): Promise<wire.ContactsReply>;
   /** Blocks or unblocks users. A block hides both users from each other and overrides all privacy rules. */
-  block(params: wire.Block, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  block(params: Omit<wire.Block, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Adds an entry to a user's outbox, where it waits until their devices receive it. The token's `caps` must include `publish`; a token without `caps` cannot publish. */
   publish(params: Omit<wire.Publish, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.PublishReply>;
   /** Acknowledges the outbox entries or room entries that this device has processed. Send it without an `id`, at most once per second or after every 64 entries. */
   ack(params: wire.Ack, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Requests a one-time notification when another user comes online. The notification is an outbox entry of the type `notify_when`, and is sent only if the requesting user may see the other user at that time. The request outlives the session. */
-  notifyWhen(params: wire.NotifyWhen, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  notifyWhen(params: Omit<wire.NotifyWhen, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Registers this device for push notifications, or unregisters it. The registration outlives the session. */
-  device(params: wire.Device, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  device(params: Omit<wire.Device, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Creates a persistent room, which keeps its members and messages even when nobody is connected. The user who creates the room becomes its owner. */
   roomCreate(params: Omit<wire.RoomCreate, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.RoomState>;
   /** Returns the state of a persistent room. The user must be a member, or the room must be open to them. */
@@ -52,7 +52,7 @@ export interface Commands {
   /** Lists the persistent rooms that the user is a member of, most recently active first. */
   conversations(params: wire.Conversations, options?: { signal?: AbortSignal }): Promise<wire.ConversationsReply>;
   /** Mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values. */
-  conversation(params: wire.ConversationSet, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  conversation(params: Omit<wire.ConversationSet, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Updates a room's settings and document. Moderators can change the document's `public` and `members` parts. The owner can change everything except its `server` part. */
   roomSet(params: Omit<wire.RoomSet, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.RoomState>;
   /** Permanently deletes a room with its members and history. Only the owner or your backend can do this. For the next 25 hours, requests for the room ID fail with `EXPIRED`, so that a delayed request cannot reach a new room with the same ID. */
@@ -98,9 +98,9 @@ export interface Commands {
   /** Returns the user's lobby seats and matchmaking tickets. */
   lobbyMine(params?: wire.LobbyMine, options?: { signal?: AbortSignal }): Promise<wire.LobbyMineReply>;
   /** Enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it. */
-  queueJoin(params: wire.QueueJoin, options?: { signal?: AbortSignal }): Promise<wire.Ticket>;
+  queueJoin(params: Omit<wire.QueueJoin, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Ticket>;
   /** Cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
-  queueLeave(params: wire.QueueLeave, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  queueLeave(params: Omit<wire.QueueLeave, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Returns the length of a pool's queue and the expected wait. */
   queueStatus(params: wire.QueueStatus, options?: { signal?: AbortSignal }): Promise<wire.PoolStatus>;
   /** Pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing. */
@@ -112,6 +112,6 @@ export interface Commands {
 }
 
 // The commands above, by their retry rule.
-export const NOT_RETRIED = ["ping", "status", "claim", "claim.end", "audience", "room.window", "contact", "contacts", "block", "ack", "notify_when", "device", "history", "room.members", "read", "conversations", "conversation", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
-export const IDEMPOTENT = ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.join", "queue.leave", "queue.status", "pins"] as const;
-export const DEDUPLICATED = ["publish", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "pin", "unpin"] as const;
+export const NOT_RETRIED = ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
+export const IDEMPOTENT = ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
+export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;

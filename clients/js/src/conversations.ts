@@ -12,7 +12,7 @@ const STORED = 200; // rooms
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
 export interface Conversation
   extends Readonly<Required<
-    Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked"> &
+    Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked" | "first"> &
     wire.ConversationSettings
   >> {
   /** The other user, if this is a direct room. */

@@ -16,6 +16,10 @@ export type Bucket = "recently" | "week" | "month" | "long_ago";
 export interface Command {
   /** A number greater than 0 requests a reply with the same `id`. With 0 or no `id`, the server sends no reply. */
   id?: number;
+  /** Cancels an earlier copy of this command whose outcome is unknown. If a copy was already applied, the reply is that of a retry. Otherwise the command fails with `CONFLICT`, and so do all copies that arrive later. Only for a deduplicated command with a `client_id`. A server without `revision` ignores this field and runs the command. */
+  cancel?: boolean;
+  /** For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset. */
+  epoch?: string;
   connect?: Connect;
   refresh?: Refresh;
   bye?: Bye;
@@ -213,6 +217,8 @@ export interface Connect {
   away?: boolean;
   /** Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes. */
   conversations?: boolean;
+  /** Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK. */
+  resends?: boolean;
 }
 
 /** OutboxPosition records how far a device has read the user's outbox. */
@@ -255,6 +261,8 @@ export interface ConnectReply {
   conversations?: ConversationsReply;
   /** True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`. */
   made_rooms?: boolean;
+  /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Absent on earlier servers. */
+  revision?: number;
 }
 
 /** Refresh replaces the token of a live session, so that the session can outlast the old token. Before the reply, the session loses the watches, rooms, subscriptions and status claims that the new token's `caps` do not allow. */
@@ -267,6 +275,8 @@ export interface Refresh {
 export interface RefreshReply {
   /** When the new token expires, in Unix milliseconds. 0 if it never expires. */
   exp_at?: number;
+  /** Those of `watch`, `room.enter`, `conversations` and `lobby.list` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them. */
+  denied?: string[];
 }
 
 /** Bye ends the session immediately, without a grace period. */
@@ -333,7 +343,7 @@ export interface Status {
   emoji?: string;
   /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
   ttl_ms?: number;
-  /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
   client_id?: string;
 }
 
@@ -355,7 +365,7 @@ export interface Claim {
   priority?: number;
   /** How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes. */
   ttl_ms?: number;
-  /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
   client_id?: string;
 }
 
@@ -363,7 +373,7 @@ export interface Claim {
 export interface ClaimEnd {
   /** The ID of the claim to remove. */
   id: string;
-  /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+  /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
   client_id?: string;
 }
 
@@ -850,6 +860,8 @@ export interface LobbyMineReply {
   seats?: OwnSeat[];
   /** The user's matchmaking tickets. */
   tickets?: Ticket[];
+  /** The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user. */
+  ended?: Ticket[];
 }
 
 /** OwnSeat identifies a lobby in which the user has a seat. */
@@ -1574,6 +1586,8 @@ export interface Scheduled {
   limit?: number;
   /** The pagination cursor: the `next` value of the previous page. */
   after?: string;
+  /** An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time. The change is applied only once, even if a copy of it arrives late. */
+  change_id?: string;
 }
 
 /** ScheduledReply lists a user's scheduled messages. */
@@ -1718,6 +1732,8 @@ export interface Conversation {
   ticks?: Ticks;
   /** The offset up to which the room has recorded delivery to this user. Present with `ticks`. Advance it with the `ack` command. */
   acked?: number;
+  /** The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1. */
+  first?: number;
 }
 
 /** ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's devices. */
@@ -1828,6 +1844,24 @@ export interface RoomMessage {
   erased?: boolean;
   /** True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no `from` if your backend made the change, or if a pinned message was deleted, erased or expired. */
   pins_changed?: boolean;
+  /** Set if the room has changed in a way that no entry describes, for example because a user was erased. It can appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins. */
+  reload?: Reload;
+}
+
+/** Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none has. */
+export interface Reload {
+  /** The first offset of the range. */
+  from?: number;
+  /** The last offset of the range, inclusive. */
+  to?: number;
+}
+
+/** Trimmed reports that the oldest entries of a room's log are no longer available. */
+export interface Trimmed {
+  /** The room ID. */
+  room: string;
+  /** The offset of the oldest available entry. Discard the entries before it. */
+  first: number;
 }
 
 /** RoomChange describes an update to a room, in the format of the `room.set` command. */
@@ -2215,4 +2249,8 @@ export interface Push {
   lobbies?: LobbyPage;
   /** The new state of one of the user's matchmaking tickets. */
   ticket?: Ticket;
+  /** The rooms whose oldest entries have expired, among those that the session has entered or subscribes to. */
+  trimmed?: Trimmed[];
+  /** The rooms in which the user's scheduled messages have changed. Fetch them again with `scheduled`. Sent to sessions that subscribe to conversations. */
+  scheduled?: string[];
 }

@@ -8,9 +8,10 @@ const busy = { code: 110, name: "BUSY", retryable: true };
 for (const [name, method, params, retried, id] of [
   ["roomMute", "room.mute", { room: "a:b", users: ["bob"] }, true, /^[\da-f-]{36}$/],
   ["roomMute", "room.mute", { room: "a:b", users: ["bob"], client_id: "mine" }, true, /^mine$/],
-  ["queueLeave", "queue.leave", { pool: "duel" }, true, /^$/],
+  ["queueLeave", "queue.leave", { pool: "duel" }, true, /^[\da-f-]{36}$/],
   ["queueLeave", "queue.leave", { pool: "duel", client_id: "mine" }, true, /^mine$/],
-  ["notifyWhen", "notify_when", { user: "bob", client_id: "mine" }, false, /^mine$/],
+  ["roomEnd", "room.end", { room: "a:b" }, true, /^$/],
+  ["read", "read", { room: "a:b", offset: 1, client_id: "mine" }, false, /^mine$/],
 ]) {
   test(`commands.${name}(${JSON.stringify(params)}) retries as the schema declares`, async () => {
     const m = client();

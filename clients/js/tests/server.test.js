@@ -70,7 +70,7 @@ for (const answer of [moving, "frozen"])
 test("requests say what was given, and slips are not sent", async () => {
   const { api, sent } = over("200{}");
   await api.as("a&b").history("team:x", { limit: 2, after: 0, oldest: false });
-  await api.setClaim("auth0|5/f", { id: "c", priority: 0 });
+  await api.setClaim("auth0|5/f", { id: "c", priority: 0, client_id: "id" });
   await api.scheduled("ann", { room: "team:x" });
   for (const slip of [
     () => api.removeContact("ann", ""),
@@ -85,7 +85,7 @@ test("requests say what was given, and slips are not sent", async () => {
     sent.map((s) => s.target + (s.body ?? "")),
     [
       "a/v1/rooms/team%3Ax/messages?after=0&limit=2&user=a%26b",
-      'a/v1/users/auth0%7C5%2Ff/claims{"id":"c","priority":0}',
+      'a/v1/users/auth0%7C5%2Ff/claims{"id":"c","priority":0,"client_id":"id"}',
       'a/v1/users/ann/scheduled{"room":"team:x"}',
     ],
   );

@@ -1841,6 +1841,9 @@ components:
         epoch:
           description: "The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater."
           type: string
+        first:
+          description: The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1.
+          type: integer
         gone:
           description: True if the user is no longer a member of the room. No other state is included in that case.
           type: boolean
@@ -2168,6 +2171,11 @@ components:
       additionalProperties: true
       description: LobbyMineReply lists a user's lobby seats and matchmaking tickets.
       properties:
+        ended:
+          description: The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user.
+          items:
+            $ref: "#/components/schemas/muster.v1.Ticket"
+          type: array
         seats:
           description: The user's seats in lobbies that belong to an exclusive group, oldest first.
           items:
@@ -2503,6 +2511,17 @@ components:
             type: string
           type: array
       type: object
+    muster.v1.Reload:
+      additionalProperties: true
+      description: Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none has.
+      properties:
+        from:
+          description: The first offset of the range.
+          type: integer
+        to:
+          description: The last offset of the range, inclusive.
+          type: integer
+      type: object
     muster.v1.RoomChange:
       additionalProperties: true
       description: RoomChange describes an update to a room, in the format of the `room.set` command.
@@ -2651,6 +2670,9 @@ components:
           items:
             $ref: "#/components/schemas/muster.v1.Reaction"
           type: array
+        reload:
+          $ref: "#/components/schemas/muster.v1.Reload"
+          description: Set if the room has changed in a way that no entry describes, for example because a user was erased. It can appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins.
         replies:
           description: The number of replies that the message has received.
           type: integer
@@ -9747,6 +9769,9 @@ paths:
                 cancel:
                   description: If true, cancel the scheduled message.
                   type: boolean
+                change_id:
+                  description: "An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time. The change is applied only once, even if a copy of it arrives late."
+                  type: string
                 client_id:
                   description: The `client_id` of the scheduled message to update or cancel.
                   type: string

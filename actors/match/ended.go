@@ -1,0 +1,58 @@
+package match
+
+import (
+	"encoding/binary"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// A seats actor remembers why its user's tickets have ended, for clients that were disconnected at the time. Each hour
+// has one row. It is a dedupe row, so that it expires without a timer and an erasure sweeps it.
+
+const hourMs = int64(time.Hour / time.Millisecond)
+
+// endedRow returns the row for the tickets that end in the same hour as a time in Unix ms.
+func endedRow(at int64) core.Row {
+	var id kernel.ClientID
+	binary.BigEndian.PutUint64(id[:], uint64(at-at%hourMs)<<16)
+	id[len(id)-1] = 1 // the zero ID means none
+	return kernel.DedupeRow("", id)
+}
+
+// withTicket returns a list in which t replaces the earlier ticket of its pool.
+func withTicket(list []*wire.Ticket, t *wire.Ticket) []*wire.Ticket {
+	return append(slices.DeleteFunc(list, func(other *wire.Ticket) bool { return other.Pool == t.Pool }), t)
+}
+
+// recordEnded stores a ticket that has ended, unless it never entered the queue. t may be nil.
+func (s *seatsStep) recordEnded(t *wire.Ticket, reason string) {
+	if t.GetState() == "" {
+		return
+	}
+	t = proto.CloneOf(t)
+	t.State, t.Reason, t.Users, t.Paused = ended, reason, nil, ""
+	if s.ended == nil {
+		s.ended = core.Read[Ended](s.rows, endedRow(s.now))
+		s.out.Writes = append(s.out.Writes, core.Put{Row: endedRow(s.now), Value: s.ended})
+	}
+	s.ended.At, s.ended.Tickets = s.now, withTicket(s.ended.Tickets, t)
+}
+
+// listEnded returns the last ticket of each pool that has ended in this hour or the previous one, except for the pools
+// in which the user has a current ticket.
+func (s *seatsStep) listEnded(current []*wire.Ticket) (list []*wire.Ticket) {
+	for _, at := range []int64{s.now - hourMs, s.now} {
+		for _, t := range core.Read[Ended](s.rows, endedRow(at)).Tickets {
+			if !slices.ContainsFunc(current, func(other *wire.Ticket) bool { return other.Pool == t.Pool }) {
+				t.Users, list = []string{s.user}, withTicket(list, t)
+			}
+		}
+	}
+	return list
+}
