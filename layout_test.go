@@ -41,7 +41,7 @@ var rules = map[string]rule{
 		module: []string{
 			"actors/chat", "actors/conversations", "actors/core", "actors/directory", "actors/erasure", "actors/kernel",
 			"actors/link", "actors/lobby/seating", "actors/match", "actors/notify", "actors/presence", "actors/row",
-			"clients/wire",
+			"actors/reports", "clients/wire",
 		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
@@ -59,6 +59,12 @@ var rules = map[string]rule{
 	},
 	"actors/conversations": {
 		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire", "node/config"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
+	"actors/reports": {
+		module: []string{
+			"actors/core", "actors/kernel", "actors/chat/schema", "actors/erasure", "clients/wire", "node/config",
+		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/lobby/seating": {
@@ -173,12 +179,14 @@ var rules = map[string]rule{
 			"google.golang.org/protobuf",
 		},
 	},
-	"edge/watch": edgeFeature(),
-	"edge/rooms": edgeFeature("edge/watch"),
-	"edge/chat":  edgeFeature("edge/watch", "edge/rooms"),
-	"edge/lobby": edgeFeature(),
+	"edge/watch":   edgeFeature(),
+	"edge/rooms":   edgeFeature("edge/watch"),
+	"edge/chat":    edgeFeature("edge/watch", "edge/rooms"),
+	"edge/lobby":   edgeFeature(),
+	"edge/listing": edgeFeature(),
 	"edge/session": edgeFeature(
 		"edge/watch", "edge/rooms", "edge/chat", "edge/lobby", "edge/auth", "edge/pass", "actors/tracing",
+		"edge/listing",
 	),
 	"edge": {
 		module: []string{
@@ -387,7 +395,7 @@ func refuse(dir, imp string, r rule) string {
 func pure(dir string) bool {
 	return allowed(dir, []string{
 		"actors/core", "actors/kernel", "actors/presence", "actors/occupancy", "actors/chat", "actors/conversations",
-		"actors/notify", "actors/lobby", "actors/directory", "actors/match", "actors/erasure",
+		"actors/notify", "actors/lobby", "actors/directory", "actors/match", "actors/erasure", "actors/reports",
 	}) || dir == "edge/request"
 }
 

@@ -26,6 +26,7 @@ var rowOwners = map[string][]string{
 	"actors/match":                  {"queue", "seats"},
 	"actors/notify":                 {"pushes", "token"},
 	"actors/presence":               {""},
+	"actors/reports":                {"reports"},
 }
 
 // TestRowKinds finds every key prefix in the source, as a character constant or as the Kind of a row, and requires its

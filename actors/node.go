@@ -10,6 +10,7 @@ import (
 
 	"muster/actors/chat/locks"
 	"muster/actors/conversations"
+	"muster/actors/internal/cataloghost"
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/directoryhost"
@@ -19,11 +20,13 @@ import (
 	"muster/actors/internal/notifyhost"
 	"muster/actors/internal/occupancyhost"
 	"muster/actors/internal/presencehost"
+	"muster/actors/internal/reportshost"
 	"muster/actors/link"
 	"muster/actors/lobby"
 	"muster/actors/match"
 	"muster/actors/occupancy"
 	"muster/actors/presence"
+	"muster/actors/reports"
 	"muster/actors/shard"
 	"muster/clients/wire"
 )
@@ -50,6 +53,10 @@ type Config struct {
 	Quotas conversations.Quotas
 	// RoomEvents are the kinds of persistent rooms whose entries are events; "*" selects all.
 	RoomEvents []string
+	// ListedRooms are the kinds whose open rooms users can list; "*" selects all.
+	ListedRooms []string
+	// Reports bound the review queues.
+	Reports reports.Limits
 	// Pools are the matchmaking rules, by name.
 	Pools map[string]*match.Pool
 	// Launch requests a game server for a lobby, and is called again until the command lobby.server provides one.
@@ -106,6 +113,7 @@ func New(cfg Config) (_ *Node, err error) {
 	roomConfig := &occupancyhost.Config{
 		Room: cfg.Room, Channels: cfg.Channels, Webhooks: cfg.ChannelWebhooks, Active: &stats.Rooms}
 	quotas := cfg.Quotas.WithDefaults()
+	reportLimits := cfg.Reports.WithDefaults()
 	chatConfig := &chathost.Config{
 		Defaults: cfg.RoomDefaults, Locks: cfg.RoomLocks, Events: cfg.RoomEvents, Push: cfg.Push,
 		NamedUsers: quotas.NamedUsers}
@@ -120,11 +128,13 @@ func New(cfg Config) (_ *Node, err error) {
 		users := presencehost.New(s, userConfig, erasurehost.New(s, erasureConfig))
 		rooms := occupancyhost.New(s, roomConfig, users)
 		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms,
+			Catalog:   cataloghost.New(s, cfg.ListedRooms),
 			Chat:      chathost.New(s, chatConfig, rooms),
 			Directory: directoryhost.New(s, cfg.RoomDefaults, cfg.RoomLocks, &stats.ListStats)})
 		conversationshost.Register(s, quotas, users, rooms)
 		notifyhost.Register(s, users, cfg.Push, n.pushReady)
 		matchhost.Register(s, matchConfig, users)
+		reportshost.Register(s, reportLimits, users.Erasures())
 		n.users[s.ID], n.rooms[s.ID], stats.Stats = users, rooms, s.Stats
 	})
 	if err != nil {

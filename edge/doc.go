@@ -9,6 +9,7 @@
 //	rooms     entering rooms, and who sees which occupant
 //	chat      entries of persistent rooms, conversations, casts and typing indicators
 //	lobby     joins and lobby lists
+//	listing   pages of rooms, merged from all shards
 //	session   tokens, connect, the dispatch of commands, claims and the outbox
 //
 // conn and hub know no feature. A feature has one Service per hub, which attaches through a hub.Feature. Package pusher

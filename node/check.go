@@ -155,10 +155,10 @@ func (c *Config) checkHooks() error {
 		}
 	}
 	c.Events = c.Events || c.Webhook != "" || len(c.RoomEvents) > 0 || c.Push
-	for _, kind := range slices.AppendSeq(slices.Clone(c.RoomEvents), maps.Keys(c.checkedKinds())) {
+	for _, kind := range slices.AppendSeq(slices.Concat(c.RoomEvents, c.ListedRooms), maps.Keys(c.checkedKinds())) {
 		if kind != "*" && !wire.ValidRoom(kind+":x") {
-			return fmt.Errorf("room-events, check-rooms: %q is not a room kind; use a kind such as team, or * for all",
-				kind)
+			return fmt.Errorf("listed-rooms, room-events, check-rooms: %q is not a room kind; use a kind such as "+
+				"team, or * for all", kind)
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 
 	"muster/actors/conversations"
 	"muster/actors/presence"
+	"muster/actors/reports"
 	"muster/edge"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -49,6 +50,7 @@ type Config struct {
 	Audience     string   `name:"audience" topic:"auth" default:"" help:"Required value of the aud claim in client tokens."`
 	ClientRooms  bool     `name:"client-rooms" topic:"auth" default:"false" help:"Let tokens without a caps claim create persistent rooms and write to them. Otherwise a token must list methods such as send and room.create in caps. On by default with --dev."`
 	RoomDefaults []string `name:"room-defaults" topic:"rooms" default:"" help:"Default settings for new persistent rooms, by room kind, such as support:history=since_join. The kind * means all kinds: *:keep_ms=forever keeps all history. Durations and sizes take units, such as 30d or 5GiB. game:lock=all stops clients from choosing or changing the settings of a kind."`
+	ListedRooms  []string `name:"listed-rooms" topic:"rooms" default:"" help:"Room kinds whose open rooms users can find with room.list, or * for all kinds. A room is open if anyone may join it, ask to join it or enter it."`
 	Pools        []string `name:"pools" topic:"rooms" default:"" help:"Matchmaking rules, by pool, such as duel:max=2."`
 	Origin       []string `name:"origin" topic:"network" default:"" help:"Origins that browsers may connect from (CORS), such as https://app.example. A host name may contain the wildcard *."`
 
@@ -109,9 +111,10 @@ type Config struct {
 
 	GhostAudit time.Duration `name:"ghost-audit" topic:"observability" default:"5m" min:"0s" max:"24h" help:"Interval between ghost audits, which compare the users shown as online with the open connections. 0s disables them."`
 
-	User   presence.Limits
-	Quotas conversations.Quotas
-	Edge   edge.Limits
+	User    presence.Limits
+	Quotas  conversations.Quotas
+	Reports reports.Limits
+	Edge    edge.Limits
 
 	Audit     string `name:"audit" default:"" path:"true" hidden:"true" help:"File to which a JSON line is appended for each published entry, before the sender gets a reply. Used by muster chaos."`
 	ClockFile string `name:"clock-file" default:"" path:"true" hidden:"true" help:"File containing a duration that is added to the system clock."`

@@ -233,7 +233,7 @@ func (n *Node) startCore() error {
 			EventsKept: n.cfg.EventsKeep, OnEvents: n.news, OnCommit: registerCommits(n.registry),
 			Records: func() uint8 { return uint8(n.writes.Load()) },
 		},
-		Presence: p, Quotas: n.cfg.Quotas,
+		Presence: p, Quotas: n.cfg.Quotas, Reports: n.cfg.Reports, ListedRooms: n.cfg.ListedRooms,
 		Room: occupancy.Config{
 			GraceGone: n.cfg.GraceGone, GraceSilence: n.cfg.GraceSilence, GraceDrain: n.cfg.GraceDrain,
 		},

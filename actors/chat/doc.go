@@ -28,12 +28,13 @@
 //	limits.go, dedupe.go        limits and quotas; client IDs
 //	create.go, end.go           creating and ending a room
 //	state.go, history/          returning state and history
-//	send.go, edit.go            sending, editing and deleting messages
+//	send.go, edit.go            sending, editing and deleting messages, also in bulk
 //	react.go, stream.go         reactions; streamed messages
 //	cast.go                     transient data
 //	members.go                  how membership changes
 //	join.go, moderate.go        the commands that change it
 //	settings.go, document/      settings and the document
+//	catalog/                    how a room appears in a list of rooms
 //	locks/                      the settings that clients cannot choose
 //	read.go, push.go, unread/   read positions and push rounds
 //	receipts.go, receipts/      delivery and read receipts

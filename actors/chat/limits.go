@@ -26,6 +26,7 @@ type Limits struct {
 
 	ReactionKeys  int           // different reactions to one message
 	Pins          int           // pinned messages
+	Deletions     int           // unfinished commands delete_all; the backend can start ten times as many
 	OpenStreams   int           // streamed messages of one user, or of the backend
 	UserStreams   int           // streamed messages of all users together
 	StreamSilence time.Duration // without a chunk, after which a streamed message ends
@@ -51,6 +52,7 @@ var limits = Limits{
 
 	ReactionKeys:  50,
 	Pins:          50,
+	Deletions:     100,
 	OpenStreams:   32,
 	UserStreams:   128,
 	StreamSilence: time.Minute,
@@ -68,14 +70,14 @@ func RejectCreation(what string) kernel.Reply {
 	return kernel.Reject(core.Limit, "the user has created too many %s that have not ended", what)
 }
 
-// chargeCreator counts a new room towards the quota of the user whose client creates it. Their conversation list keeps
-// the count. The charge lasts until the room ends, because the room stays when its creator quits.
+// chargeCreator records who creates the room, and counts it towards their quota if their client does. Their
+// conversation list keeps the count. The charge lasts until the room ends, because the room outlives their membership.
 func chargeCreator(s *Step) {
 	user := cmp.Or(s.In.User, s.Env.Creator)
-	if s.In.Backend || user == "" {
+	m := s.Member(user)
+	if m.Founder = true; s.In.Backend || user == "" {
 		return
 	}
-	m := s.Member(user)
 	m.Creator = true
 	if s.room.IsLobby() { // they may not become a member in this step, which would store the row and notify the list
 		s.RememberUser(user, m)

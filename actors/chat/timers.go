@@ -22,6 +22,10 @@ func (s *Step) handleTimer() {
 		s.WriteHead()
 		return // Rows still shows the trimmed entries, so all other work waits for the next step
 	}
+	if h := s.head; h.DeletionAt != 0 && h.DeletionAt <= s.Now {
+		continueDeletion(s)
+		return // likewise, Rows still shows the deleted messages
+	}
 	if s.room.receipts.DueAt() <= s.Now {
 		flushReceipts(s)
 	}
@@ -40,6 +44,7 @@ func (s *Step) setTimer(next int64) {
 	}
 	h := s.head
 	next = core.Earlier(core.Earlier(next, h.MaintenanceAt), core.Earlier(unread.RoundDue(h), s.room.reactionsDue()))
+	next = core.Earlier(next, h.DeletionAt)
 	for _, stream := range h.Streams {
 		next = core.Earlier(next, stream.EndsAt)
 	}
@@ -59,7 +64,7 @@ func (s *Step) setTimer(next int64) {
 // NextDeadline returns the room's Deadline in Unix ms, or 0. A resident room has no deadline for leaving memory. The
 // stored timer can fire two seconds late, so work that users wait for also has a deadline, which is punctual.
 func (r *Room) NextDeadline(resident bool) int64 {
-	at := unread.RoundDue(&r.head)
+	at := r.workDue()
 	if at == 0 && !resident {
 		idleAt, _ := r.idle.Deadline()
 		at = idleAt.UnixMilli() + 1
@@ -67,8 +72,11 @@ func (r *Room) NextDeadline(resident bool) int64 {
 	return core.Earlier(at, core.Earlier(r.receipts.DueAt(), r.reactionsDue()))
 }
 
+// workDue returns when the work that keeps the room in memory continues, in Unix ms, or 0.
+func (r *Room) workDue() int64 { return core.Earlier(unread.RoundDue(&r.head), r.head.DeletionAt) }
+
 // Deadline implements kernel.Actor.
 func (r *Room) Deadline() (time.Time, bool) { return time.UnixMilli(r.NextDeadline(false)), true }
 
 // Idle implements kernel.Actor.
-func (r *Room) Idle(now time.Time) bool { return unread.RoundDue(&r.head) == 0 && r.idle.Idle(now) }
+func (r *Room) Idle(now time.Time) bool { return r.workDue() == 0 && r.idle.Idle(now) }

@@ -15,6 +15,7 @@ import (
 	"muster/actors/match"
 	"muster/actors/notify"
 	"muster/actors/presence"
+	"muster/actors/reports"
 	"muster/actors/row"
 	"muster/clients/wire"
 )
@@ -67,6 +68,8 @@ var (
 		Names: "user users user_id from", Export: "user user_id", JSON: "json"}
 	DeadLetter = &Kind{Name: "dead letter", Place: section('l'), Value: &row.Event{}, Erasure: Swept,
 		Names: Event.Names, Export: Event.Export, JSON: Event.JSON}
+	Report = &Kind{Name: "report", Place: durable(reports.Queues.Name, reports.OfReport), Value: &wire.OpenReport{},
+		Erasure: Swept, Names: "from user"}
 
 	// actionLog replaces the kind of an entry in the rooms that hold the action log.
 	actionLog = &Kind{Name: "action log", Place: room(schema.OfEntry), Value: &schema.Entry{}, Erasure: Retained,
@@ -134,6 +137,13 @@ var Kinds = []*Kind{
 		Names: "$key", Export: "$key"},
 	{Name: "waitlist place", Place: room(seating.OfWaitlist), Value: &seating.Pass{}, Erasure: ByActor,
 		Names: "$key", Export: "$key"},
+
+	// An app's review queue.
+	{Name: "review queue", Place: durable(reports.Queues.Name, kernel.OfHead), Value: &reports.Head{},
+		Erasure: Anonymous},
+	{Name: "report quota", Place: durable(reports.Queues.Name, reports.OfQuota), Value: &wire.Empty{},
+		Erasure: Anonymous},
+	Report,
 
 	// Finding lobbies and matches.
 	{Name: "lobby code", Place: durable("code", kernel.OfHead), Value: &seating.CodeHolder{}, Erasure: Anonymous},

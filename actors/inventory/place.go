@@ -50,13 +50,20 @@ func index() (map[Place]*Kind, map[string]bool) {
 	return kinds, actors
 }
 
-// DeleteOwned appends the writes that delete the WithOwner rows of a user's durable actors.
-func DeleteOwned(writes []row.Write, user core.Key) []row.Write {
+// Owned returns the ranges of the WithOwner rows of a user's durable actors.
+func Owned(user core.Key) (spans []row.Range) {
 	for _, k := range Kinds {
 		if k.Erasure&WithOwner != 0 && k.Place.Section == durableSection {
-			owner := core.Actor{Kind: k.Place.Actor, Key: user}
-			writes = append(writes, row.DurableRows(owner, k.Place.Prefix).Delete())
+			spans = append(spans, row.DurableRows(core.Actor{Kind: k.Place.Actor, Key: user}, k.Place.Prefix))
 		}
+	}
+	return spans
+}
+
+// DeleteOwned appends the writes that delete the ranges that Owned returns.
+func DeleteOwned(writes []row.Write, user core.Key) []row.Write {
+	for _, span := range Owned(user) {
+		writes = append(writes, span.Delete())
 	}
 	return writes
 }

@@ -1837,27 +1837,28 @@ type Act struct {
 	//	*Act_Command
 	//	*Act_Ack
 	//	*Act_Veto
-	What             isAct_What   `protobuf_oneof:"what"`
-	Id               []byte       `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // of command: its client_id, 16 bytes
-	List             bool         `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`                                                 // command is for the user's list of conversations
-	Room             string       `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`                                                  // command is for this room that lasts; user is who asks, "": the application
-	Naming           []string     `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`                                              // with erase: who else must forget the user, …
-	Messages         bool         `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`                                         // … and what it has said in rooms goes, too
-	Unwilling        []string     `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"`                                        // with room: whom command must not make members, as their shards have said, …
-	Friends          []string     `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`                                            // … and who has approved user as a contact
-	Pages            uint32       `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`                                               // with room: the answer is one of so many pages in a frame
-	Viewers          *Viewers     `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`                                            // with room: who may see the receipts of user; absent: not known
-	Body             string       `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`                                                  // what the application's check has put in the place of that of command, …
-	Preview          string       `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`                                            // … and of this
-	RoomsExhausted   bool         `protobuf:"varint,40,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"`       // with room: user has reached the quota of created rooms
-	LobbiesExhausted bool         `protobuf:"varint,41,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"` // with room: user has reached the quota of created lobbies
-	Attributes       string       `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                      // of user, as its token says them
-	Party            []*Companion `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`                                                // who is in the party that command names, as its shard has said
-	IdempotentId     []byte       `protobuf:"bytes,81,opt,name=idempotent_id,json=idempotentId,proto3" json:"idempotent_id,omitempty"`              // instead of id, for a command that is not deduplicated: only a rejection is recorded
-	SessionFull      bool         `protobuf:"varint,82,opt,name=session_full,json=sessionFull,proto3" json:"session_full,omitempty"`                // the caller's session cannot enter the room, so a lobby must not seat them
-	Resender         *Resender    `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
-	Sessionless      bool         `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
-	Cancel           bool         `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied; an older core node executes it
+	What             isAct_What        `protobuf_oneof:"what"`
+	Id               []byte            `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // of command: its client_id, 16 bytes
+	List             bool              `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`                                                 // command is for the user's list of conversations
+	Room             string            `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`                                                  // command is for this room that lasts; user is who asks, "": the application
+	Naming           []string          `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`                                              // with erase: who else must forget the user, …
+	Messages         bool              `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`                                         // … and what it has said in rooms goes, too
+	Unwilling        []string          `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"`                                        // with room: whom command must not make members, as their shards have said, …
+	Friends          []string          `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`                                            // … and who has approved user as a contact
+	Pages            uint32            `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`                                               // with room: the answer is one of so many pages in a frame
+	Viewers          *Viewers          `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`                                            // with room: who may see the receipts of user; absent: not known
+	Body             string            `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`                                                  // what the application's check has put in the place of that of command, …
+	Preview          string            `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`                                            // … and of this
+	RoomsExhausted   bool              `protobuf:"varint,40,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"`       // with room: user has reached the quota of created rooms
+	LobbiesExhausted bool              `protobuf:"varint,41,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"` // with room: user has reached the quota of created lobbies
+	Reported         *wire.RoomMessage `protobuf:"bytes,175,opt,name=reported,proto3" json:"reported,omitempty"`                                         // with the command report: the entry that the room's history has at its offset
+	Attributes       string            `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                      // of user, as its token says them
+	Party            []*Companion      `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`                                                // who is in the party that command names, as its shard has said
+	IdempotentId     []byte            `protobuf:"bytes,81,opt,name=idempotent_id,json=idempotentId,proto3" json:"idempotent_id,omitempty"`              // instead of id, for a command that is not deduplicated: only a rejection is recorded
+	SessionFull      bool              `protobuf:"varint,82,opt,name=session_full,json=sessionFull,proto3" json:"session_full,omitempty"`                // the caller's session cannot enter the room, so a lobby must not seat them
+	Resender         *Resender         `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
+	Sessionless      bool              `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
+	Cancel           bool              `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied; an older core node executes it
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -2185,6 +2186,13 @@ func (x *Act) GetLobbiesExhausted() bool {
 		return x.LobbiesExhausted
 	}
 	return false
+}
+
+func (x *Act) GetReported() *wire.RoomMessage {
+	if x != nil {
+		return x.Reported
+	}
+	return nil
 }
 
 func (x *Act) GetAttributes() string {
@@ -7934,6 +7942,7 @@ type Ask struct {
 	//	*Ask_Bearer
 	//	*Ask_Census
 	//	*Ask_Pools
+	//	*Ask_Rooms
 	What          isAsk_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8213,6 +8222,15 @@ func (x *Ask) GetPools() bool {
 	return false
 }
 
+func (x *Ask) GetRooms() *RoomQuery {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Rooms); ok {
+			return x.Rooms
+		}
+	}
+	return nil
+}
+
 type isAsk_What interface {
 	isAsk_What()
 }
@@ -8313,6 +8331,10 @@ type Ask_Pools struct {
 	Pools bool `protobuf:"varint,125,opt,name=pools,proto3,oneof"` // of any shard: the names of the matchmaking pools, as JSON
 }
 
+type Ask_Rooms struct {
+	Rooms *RoomQuery `protobuf:"bytes,175,opt,name=rooms,proto3,oneof"`
+}
+
 func (*Ask_Online) isAsk_What() {}
 
 func (*Ask_Counts) isAsk_What() {}
@@ -8361,6 +8383,71 @@ func (*Ask_Census) isAsk_What() {}
 
 func (*Ask_Pools) isAsk_What() {}
 
+func (*Ask_Rooms) isAsk_What() {}
+
+// RoomQuery asks a shard for its part of a list of rooms. The answer has rooms; with more, its after is where to
+// continue. If the filter names a member or a creator, the shard returns only the IDs of candidates, which can belong to
+// other shards. A second query to those shards then names the candidates in rooms.
+type RoomQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Filter        *wire.RoomList         `protobuf:"bytes,1,opt,name=filter,proto3" json:"filter,omitempty"` // its prefix includes the kind; its after and limit are for this shard
+	Viewer        string                 `protobuf:"bytes,2,opt,name=viewer,proto3" json:"viewer,omitempty"` // the user who lists open rooms; empty for the backend
+	Rooms         []string               `protobuf:"bytes,3,rep,name=rooms,proto3" json:"rooms,omitempty"`   // return those of these rooms that match the filter
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomQuery) Reset() {
+	*x = RoomQuery{}
+	mi := &file_actors_link_link_proto_msgTypes[77]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomQuery) ProtoMessage() {}
+
+func (x *RoomQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[77]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
+func (*RoomQuery) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+}
+
+func (x *RoomQuery) GetFilter() *wire.RoomList {
+	if x != nil {
+		return x.Filter
+	}
+	return nil
+}
+
+func (x *RoomQuery) GetViewer() string {
+	if x != nil {
+		return x.Viewer
+	}
+	return ""
+}
+
+func (x *RoomQuery) GetRooms() []string {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
 // Relay is a question of one edge to another, or its answer. Edges have links with cores only.
 type Relay struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -8378,7 +8465,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8390,7 +8477,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8403,7 +8490,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Relay) GetEdge() string {
@@ -8491,7 +8578,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8503,7 +8590,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8516,7 +8603,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Post) GetApp() string {
@@ -8572,7 +8659,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8584,7 +8671,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8597,7 +8684,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -8629,7 +8716,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8641,7 +8728,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8654,7 +8741,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Counted) GetApp() string {
@@ -8719,7 +8806,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8731,7 +8818,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8744,7 +8831,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Bearer) GetUser() string {
@@ -8786,7 +8873,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8798,7 +8885,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8811,7 +8898,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Erased) GetUser() string {
@@ -8839,7 +8926,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8851,7 +8938,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8864,7 +8951,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -8891,7 +8978,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8903,7 +8990,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8916,7 +9003,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -8936,7 +9023,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8948,7 +9035,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8961,7 +9048,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -8990,7 +9077,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9002,7 +9089,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9015,7 +9102,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -9051,7 +9138,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9063,7 +9150,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9076,7 +9163,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Consent) GetBy() string {
@@ -9112,7 +9199,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9124,7 +9211,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9137,7 +9224,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Party) GetRoom() string {
@@ -9171,7 +9258,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9183,7 +9270,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9196,7 +9283,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Companion) GetUser() string {
@@ -9224,7 +9311,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9236,7 +9323,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9249,7 +9336,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Naming) GetUser() string {
@@ -9278,7 +9365,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9290,7 +9377,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9303,7 +9390,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -9338,7 +9425,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9350,7 +9437,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9363,7 +9450,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -9398,7 +9485,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9410,7 +9497,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9423,7 +9510,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -9458,7 +9545,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9470,7 +9557,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9483,7 +9570,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -9518,7 +9605,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9530,7 +9617,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9543,7 +9630,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -9620,7 +9707,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9632,7 +9719,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9645,7 +9732,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -9679,7 +9766,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9691,7 +9778,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9704,7 +9791,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Explain) GetUser() string {
@@ -9745,6 +9832,7 @@ type Answer struct {
 	Work             uint32                 `protobuf:"varint,41,opt,name=work,proto3" json:"work,omitempty"`                                           // what the query has cost the shard; see work.go
 	RoomsExhausted   bool                   `protobuf:"varint,42,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"` // consent: see Act
 	LobbiesExhausted bool                   `protobuf:"varint,43,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"`
+	Rooms            []*wire.RoomSummary    `protobuf:"bytes,175,rep,name=rooms,proto3" json:"rooms,omitempty"` // see RoomQuery
 	Party            []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
 	Channels         []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
 	Self             *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
@@ -9756,7 +9844,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9768,7 +9856,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9781,7 +9869,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -9936,6 +10024,13 @@ func (x *Answer) GetLobbiesExhausted() bool {
 		return x.LobbiesExhausted
 	}
 	return false
+}
+
+func (x *Answer) GetRooms() []*wire.RoomSummary {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
 }
 
 func (x *Answer) GetParty() []*Companion {
@@ -10110,7 +10205,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xec\v\n" +
+	"\t_inactive\"\xa1\f\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -10149,7 +10244,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04body\x18# \x01(\tR\x04body\x12\x18\n" +
 	"\apreview\x18$ \x01(\tR\apreview\x12'\n" +
 	"\x0frooms_exhausted\x18( \x01(\bR\x0eroomsExhausted\x12+\n" +
-	"\x11lobbies_exhausted\x18) \x01(\bR\x10lobbiesExhausted\x12\x1e\n" +
+	"\x11lobbies_exhausted\x18) \x01(\bR\x10lobbiesExhausted\x123\n" +
+	"\breported\x18\xaf\x01 \x01(\v2\x16.muster.v1.RoomMessageR\breported\x12\x1e\n" +
 	"\n" +
 	"attributes\x18< \x01(\tR\n" +
 	"attributes\x12,\n" +
@@ -10630,7 +10726,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\xdd\b\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\x8e\t\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -10659,8 +10755,13 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05relay\x18n \x01(\v2\x12.muster.link.RelayH\x00R\x05relay\x12-\n" +
 	"\x06bearer\x18o \x01(\v2\x13.muster.link.BearerH\x00R\x06bearer\x12-\n" +
 	"\x06census\x18p \x01(\v2\x13.muster.link.CensusH\x00R\x06census\x12\x16\n" +
-	"\x05pools\x18} \x01(\bH\x00R\x05poolsB\x06\n" +
-	"\x04what\"\xbe\x01\n" +
+	"\x05pools\x18} \x01(\bH\x00R\x05pools\x12/\n" +
+	"\x05rooms\x18\xaf\x01 \x01(\v2\x16.muster.link.RoomQueryH\x00R\x05roomsB\x06\n" +
+	"\x04what\"f\n" +
+	"\tRoomQuery\x12+\n" +
+	"\x06filter\x18\x01 \x01(\v2\x13.muster.v1.RoomListR\x06filter\x12\x16\n" +
+	"\x06viewer\x18\x02 \x01(\tR\x06viewer\x12\x14\n" +
+	"\x05rooms\x18\x03 \x03(\tR\x05rooms\"\xbe\x01\n" +
 	"\x05Relay\x12\x12\n" +
 	"\x04edge\x18\x01 \x01(\tR\x04edge\x12\x12\n" +
 	"\x04call\x18\x02 \x01(\x04R\x04call\x12-\n" +
@@ -10757,7 +10858,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xf2\a\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xa1\b\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -10783,7 +10884,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x12\x12\n" +
 	"\x04work\x18) \x01(\rR\x04work\x12'\n" +
 	"\x0frooms_exhausted\x18* \x01(\bR\x0eroomsExhausted\x12+\n" +
-	"\x11lobbies_exhausted\x18+ \x01(\bR\x10lobbiesExhausted\x12,\n" +
+	"\x11lobbies_exhausted\x18+ \x01(\bR\x10lobbiesExhausted\x12-\n" +
+	"\x05rooms\x18\xaf\x01 \x03(\v2\x16.muster.v1.RoomSummaryR\x05rooms\x12,\n" +
 	"\x05party\x18< \x03(\v2\x16.muster.link.CompanionR\x05party\x120\n" +
 	"\bchannels\x18Z \x03(\v2\x14.muster.link.ChannelR\bchannels\x12)\n" +
 	"\x04self\x18n \x01(\v2\x15.muster.link.SelfViewR\x04self\x12.\n" +
@@ -10852,7 +10954,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 100)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 101)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                // 0: muster.link.Code
 	(Cause)(0),               // 1: muster.link.Cause
@@ -10933,36 +11035,40 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*ChannelQuery)(nil),     // 76: muster.link.ChannelQuery
 	(*Channel)(nil),          // 77: muster.link.Channel
 	(*Ask)(nil),              // 78: muster.link.Ask
-	(*Relay)(nil),            // 79: muster.link.Relay
-	(*Post)(nil),             // 80: muster.link.Post
-	(*Census)(nil),           // 81: muster.link.Census
-	(*Counted)(nil),          // 82: muster.link.Counted
-	(*Bearer)(nil),           // 83: muster.link.Bearer
-	(*Erased)(nil),           // 84: muster.link.Erased
-	(*Settle)(nil),           // 85: muster.link.Settle
-	(*Vapid)(nil),            // 86: muster.link.Vapid
-	(*VapidKey)(nil),         // 87: muster.link.VapidKey
-	(*Viewers)(nil),          // 88: muster.link.Viewers
-	(*Consent)(nil),          // 89: muster.link.Consent
-	(*Party)(nil),            // 90: muster.link.Party
-	(*Companion)(nil),        // 91: muster.link.Companion
-	(*Naming)(nil),           // 92: muster.link.Naming
-	(*Sights)(nil),           // 93: muster.link.Sights
-	(*ContactsPage)(nil),     // 94: muster.link.ContactsPage
-	(*EventsPage)(nil),       // 95: muster.link.EventsPage
-	(*LettersPage)(nil),      // 96: muster.link.LettersPage
-	(*Event)(nil),            // 97: muster.link.Event
-	(*OnlinePage)(nil),       // 98: muster.link.OnlinePage
-	(*Explain)(nil),          // 99: muster.link.Explain
-	(*Answer)(nil),           // 100: muster.link.Answer
-	nil,                      // 101: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),     // 102: muster.v1.Command
-	(*wire.Reply)(nil),       // 103: muster.v1.Reply
-	(*wire.Push)(nil),        // 104: muster.v1.Push
-	(*wire.ListedLobby)(nil), // 105: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),   // 106: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),    // 107: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),   // 108: muster.v1.LobbyPage
+	(*RoomQuery)(nil),        // 79: muster.link.RoomQuery
+	(*Relay)(nil),            // 80: muster.link.Relay
+	(*Post)(nil),             // 81: muster.link.Post
+	(*Census)(nil),           // 82: muster.link.Census
+	(*Counted)(nil),          // 83: muster.link.Counted
+	(*Bearer)(nil),           // 84: muster.link.Bearer
+	(*Erased)(nil),           // 85: muster.link.Erased
+	(*Settle)(nil),           // 86: muster.link.Settle
+	(*Vapid)(nil),            // 87: muster.link.Vapid
+	(*VapidKey)(nil),         // 88: muster.link.VapidKey
+	(*Viewers)(nil),          // 89: muster.link.Viewers
+	(*Consent)(nil),          // 90: muster.link.Consent
+	(*Party)(nil),            // 91: muster.link.Party
+	(*Companion)(nil),        // 92: muster.link.Companion
+	(*Naming)(nil),           // 93: muster.link.Naming
+	(*Sights)(nil),           // 94: muster.link.Sights
+	(*ContactsPage)(nil),     // 95: muster.link.ContactsPage
+	(*EventsPage)(nil),       // 96: muster.link.EventsPage
+	(*LettersPage)(nil),      // 97: muster.link.LettersPage
+	(*Event)(nil),            // 98: muster.link.Event
+	(*OnlinePage)(nil),       // 99: muster.link.OnlinePage
+	(*Explain)(nil),          // 100: muster.link.Explain
+	(*Answer)(nil),           // 101: muster.link.Answer
+	nil,                      // 102: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),     // 103: muster.v1.Command
+	(*wire.RoomMessage)(nil), // 104: muster.v1.RoomMessage
+	(*wire.Reply)(nil),       // 105: muster.v1.Reply
+	(*wire.Push)(nil),        // 106: muster.v1.Push
+	(*wire.ListedLobby)(nil), // 107: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),   // 108: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),    // 109: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),   // 110: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),    // 111: muster.v1.RoomList
+	(*wire.RoomSummary)(nil), // 112: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -10995,7 +11101,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	58,  // 27: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	63,  // 28: muster.link.Down.room:type_name -> muster.link.RoomReply
 	64,  // 29: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	100, // 30: muster.link.Down.answer:type_name -> muster.link.Answer
+	101, // 30: muster.link.Down.answer:type_name -> muster.link.Answer
 	26,  // 31: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	19,  // 32: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	51,  // 33: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -11003,7 +11109,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	67,  // 35: muster.link.Down.following:type_name -> muster.link.Following
 	68,  // 36: muster.link.Down.admission:type_name -> muster.link.Admission
 	75,  // 37: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	79,  // 38: muster.link.Down.relay:type_name -> muster.link.Relay
+	80,  // 38: muster.link.Down.relay:type_name -> muster.link.Relay
 	35,  // 39: muster.link.Attach.claims:type_name -> muster.link.Claim
 	7,   // 40: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
 	0,   // 41: muster.link.Attached.code:type_name -> muster.link.Code
@@ -11021,105 +11127,109 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	22,  // 53: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	23,  // 54: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	17,  // 55: muster.link.Act.import:type_name -> muster.link.Import
-	102, // 56: muster.link.Act.command:type_name -> muster.v1.Command
+	103, // 56: muster.link.Act.command:type_name -> muster.v1.Command
 	25,  // 57: muster.link.Act.ack:type_name -> muster.link.DeviceAck
 	13,  // 58: muster.link.Act.veto:type_name -> muster.link.Veto
-	88,  // 59: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	91,  // 60: muster.link.Act.party:type_name -> muster.link.Companion
-	14,  // 61: muster.link.Act.resender:type_name -> muster.link.Resender
-	102, // 62: muster.link.Veto.command:type_name -> muster.v1.Command
-	0,   // 63: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 64: muster.link.Acted.code:type_name -> muster.link.Code
-	21,  // 65: muster.link.Acted.published:type_name -> muster.link.Published
-	18,  // 66: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	103, // 67: muster.link.Acted.reply:type_name -> muster.v1.Reply
-	18,  // 68: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	18,  // 69: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	28,  // 70: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	27,  // 71: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	22,  // 72: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	20,  // 73: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 74: muster.link.TransferDone.code:type_name -> muster.link.Code
-	32,  // 75: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	34,  // 76: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	33,  // 77: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 78: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 79: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	59,  // 80: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	36,  // 81: muster.link.Audience.rules:type_name -> muster.link.Rule
-	37,  // 82: muster.link.Audience.grants:type_name -> muster.link.Grant
-	44,  // 83: muster.link.View.devices:type_name -> muster.link.Device
-	45,  // 84: muster.link.Row.view:type_name -> muster.link.View
-	46,  // 85: muster.link.Views.rows:type_name -> muster.link.Row
-	45,  // 86: muster.link.Change.views:type_name -> muster.link.View
-	45,  // 87: muster.link.Remask.views:type_name -> muster.link.View
-	45,  // 88: muster.link.SelfView.view:type_name -> muster.link.View
-	35,  // 89: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	38,  // 90: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	6,   // 91: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	56,  // 92: muster.link.Announce.watched:type_name -> muster.link.Watched
-	57,  // 93: muster.link.Announce.seen:type_name -> muster.link.Seen
-	59,  // 94: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	66,  // 95: muster.link.Announce.follows:type_name -> muster.link.Follow
-	61,  // 96: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 97: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	62,  // 98: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	60,  // 99: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	62,  // 100: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 101: muster.link.RoomReply.code:type_name -> muster.link.Code
-	62,  // 102: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	75,  // 103: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	62,  // 104: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	62,  // 105: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	62,  // 106: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	104, // 107: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	104, // 108: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
-	104, // 109: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 110: muster.link.Following.code:type_name -> muster.link.Code
-	71,  // 111: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	105, // 112: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	106, // 113: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	73,  // 114: muster.link.Find.quick:type_name -> muster.link.Quick
-	107, // 115: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	108, // 116: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	98,  // 117: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	99,  // 118: muster.link.Ask.explain:type_name -> muster.link.Explain
-	94,  // 119: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	95,  // 120: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	96,  // 121: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	93,  // 122: muster.link.Ask.sights:type_name -> muster.link.Sights
-	92,  // 123: muster.link.Ask.naming:type_name -> muster.link.Naming
-	89,  // 124: muster.link.Ask.consent:type_name -> muster.link.Consent
-	86,  // 125: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	76,  // 126: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	75,  // 127: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	84,  // 128: muster.link.Ask.erased:type_name -> muster.link.Erased
-	85,  // 129: muster.link.Ask.settle:type_name -> muster.link.Settle
-	72,  // 130: muster.link.Ask.find:type_name -> muster.link.Find
-	90,  // 131: muster.link.Ask.party:type_name -> muster.link.Party
-	79,  // 132: muster.link.Ask.relay:type_name -> muster.link.Relay
-	83,  // 133: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	81,  // 134: muster.link.Ask.census:type_name -> muster.link.Census
-	100, // 135: muster.link.Relay.answer:type_name -> muster.link.Answer
-	80,  // 136: muster.link.Relay.post:type_name -> muster.link.Post
-	81,  // 137: muster.link.Relay.census:type_name -> muster.link.Census
-	0,   // 138: muster.link.Answer.code:type_name -> muster.link.Code
-	46,  // 139: muster.link.Answer.rows:type_name -> muster.link.Row
-	101, // 140: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	18,  // 141: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	97,  // 142: muster.link.Answer.events:type_name -> muster.link.Event
-	88,  // 143: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	87,  // 144: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	74,  // 145: muster.link.Answer.found:type_name -> muster.link.Found
-	91,  // 146: muster.link.Answer.party:type_name -> muster.link.Companion
-	77,  // 147: muster.link.Answer.channels:type_name -> muster.link.Channel
-	50,  // 148: muster.link.Answer.self:type_name -> muster.link.SelfView
-	82,  // 149: muster.link.Answer.counted:type_name -> muster.link.Counted
-	150, // [150:150] is the sub-list for method output_type
-	150, // [150:150] is the sub-list for method input_type
-	150, // [150:150] is the sub-list for extension type_name
-	150, // [150:150] is the sub-list for extension extendee
-	0,   // [0:150] is the sub-list for field type_name
+	89,  // 59: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	104, // 60: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	92,  // 61: muster.link.Act.party:type_name -> muster.link.Companion
+	14,  // 62: muster.link.Act.resender:type_name -> muster.link.Resender
+	103, // 63: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 64: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 65: muster.link.Acted.code:type_name -> muster.link.Code
+	21,  // 66: muster.link.Acted.published:type_name -> muster.link.Published
+	18,  // 67: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	105, // 68: muster.link.Acted.reply:type_name -> muster.v1.Reply
+	18,  // 69: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	18,  // 70: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	28,  // 71: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	27,  // 72: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	22,  // 73: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	20,  // 74: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 75: muster.link.TransferDone.code:type_name -> muster.link.Code
+	32,  // 76: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	34,  // 77: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	33,  // 78: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 79: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 80: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	59,  // 81: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	36,  // 82: muster.link.Audience.rules:type_name -> muster.link.Rule
+	37,  // 83: muster.link.Audience.grants:type_name -> muster.link.Grant
+	44,  // 84: muster.link.View.devices:type_name -> muster.link.Device
+	45,  // 85: muster.link.Row.view:type_name -> muster.link.View
+	46,  // 86: muster.link.Views.rows:type_name -> muster.link.Row
+	45,  // 87: muster.link.Change.views:type_name -> muster.link.View
+	45,  // 88: muster.link.Remask.views:type_name -> muster.link.View
+	45,  // 89: muster.link.SelfView.view:type_name -> muster.link.View
+	35,  // 90: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	38,  // 91: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	6,   // 92: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	56,  // 93: muster.link.Announce.watched:type_name -> muster.link.Watched
+	57,  // 94: muster.link.Announce.seen:type_name -> muster.link.Seen
+	59,  // 95: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	66,  // 96: muster.link.Announce.follows:type_name -> muster.link.Follow
+	61,  // 97: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 98: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	62,  // 99: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	60,  // 100: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	62,  // 101: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 102: muster.link.RoomReply.code:type_name -> muster.link.Code
+	62,  // 103: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	75,  // 104: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	62,  // 105: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	62,  // 106: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	62,  // 107: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	106, // 108: muster.link.RoomSaid.push:type_name -> muster.v1.Push
+	106, // 109: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	106, // 110: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 111: muster.link.Following.code:type_name -> muster.link.Code
+	71,  // 112: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	107, // 113: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	108, // 114: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	73,  // 115: muster.link.Find.quick:type_name -> muster.link.Quick
+	109, // 116: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	110, // 117: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	99,  // 118: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	100, // 119: muster.link.Ask.explain:type_name -> muster.link.Explain
+	95,  // 120: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	96,  // 121: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	97,  // 122: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	94,  // 123: muster.link.Ask.sights:type_name -> muster.link.Sights
+	93,  // 124: muster.link.Ask.naming:type_name -> muster.link.Naming
+	90,  // 125: muster.link.Ask.consent:type_name -> muster.link.Consent
+	87,  // 126: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	76,  // 127: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	75,  // 128: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	85,  // 129: muster.link.Ask.erased:type_name -> muster.link.Erased
+	86,  // 130: muster.link.Ask.settle:type_name -> muster.link.Settle
+	72,  // 131: muster.link.Ask.find:type_name -> muster.link.Find
+	91,  // 132: muster.link.Ask.party:type_name -> muster.link.Party
+	80,  // 133: muster.link.Ask.relay:type_name -> muster.link.Relay
+	84,  // 134: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	82,  // 135: muster.link.Ask.census:type_name -> muster.link.Census
+	79,  // 136: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	111, // 137: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	101, // 138: muster.link.Relay.answer:type_name -> muster.link.Answer
+	81,  // 139: muster.link.Relay.post:type_name -> muster.link.Post
+	82,  // 140: muster.link.Relay.census:type_name -> muster.link.Census
+	0,   // 141: muster.link.Answer.code:type_name -> muster.link.Code
+	46,  // 142: muster.link.Answer.rows:type_name -> muster.link.Row
+	102, // 143: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	18,  // 144: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	98,  // 145: muster.link.Answer.events:type_name -> muster.link.Event
+	89,  // 146: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	88,  // 147: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	74,  // 148: muster.link.Answer.found:type_name -> muster.link.Found
+	112, // 149: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	92,  // 150: muster.link.Answer.party:type_name -> muster.link.Companion
+	77,  // 151: muster.link.Answer.channels:type_name -> muster.link.Channel
+	50,  // 152: muster.link.Answer.self:type_name -> muster.link.SelfView
+	83,  // 153: muster.link.Answer.counted:type_name -> muster.link.Counted
+	154, // [154:154] is the sub-list for method output_type
+	154, // [154:154] is the sub-list for method input_type
+	154, // [154:154] is the sub-list for extension type_name
+	154, // [154:154] is the sub-list for extension extendee
+	0,   // [0:154] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -11235,8 +11345,9 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Bearer)(nil),
 		(*Ask_Census)(nil),
 		(*Ask_Pools)(nil),
+		(*Ask_Rooms)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[77].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[78].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -11247,7 +11358,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   100,
+			NumMessages:   101,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

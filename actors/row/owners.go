@@ -28,6 +28,17 @@ func DurableOfApp(kind, app string) Range {
 	return withPrefix(codec.AppendID(codec.AppendID([]byte{kindDurable}, kind), app))
 }
 
+// DurableFrom returns the part of DurableOfApp that starts with the actors whose ID has a given length and is not less
+// than from. Keys are ordered by the length of the ID first, so all longer IDs follow.
+func DurableFrom(kind, app string, length int, from string) Range {
+	r := DurableOfApp(kind, app)
+	if len(from) > length {
+		from = from[:length] + "\xff" // greater than the letter of any row
+	}
+	r.From = append(append(r.From, byte(length)), from...)
+	return r
+}
+
 // DurableOfActor returns the range of the rows of one durable actor, except for its idempotency keys.
 func DurableOfActor(a core.Actor) Range { return withPrefix(durablePrefix(a)) }
 

@@ -124,6 +124,18 @@ func (st *Storage) MustScan(span row.Range, visit func(key, value []byte) bool) 
 	st.shard.Must(st.Scan(span, visit))
 }
 
+// FirstOwner returns the durable actor of the first committed row in a range of such rows, if there is one.
+func (st *Storage) FirstOwner(span row.Range) (owner core.Actor, found bool) {
+	st.MustScan(span, func(key, _ []byte) bool {
+		var err error
+		owner, err = row.ParseOwner(key)
+		st.shard.Must(err)
+		found = true
+		return false
+	})
+	return owner, found
+}
+
 // ScanIndex returns the keys in an index whose rows have no value.
 func (st *Storage) ScanIndex(span row.Range, parse func(key []byte) (core.Key, error)) (all []core.Key) {
 	st.MustScan(span, func(key, _ []byte) bool {

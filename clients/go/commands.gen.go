@@ -121,6 +121,26 @@ func (c Commands) History(ctx context.Context, m *wire.History) (*wire.HistoryRe
 	return r.GetHistory(), err
 }
 
+// RoomList returns one page of persistent rooms, sorted by room ID. A user lists the open rooms of one kind: those that anyone may join, ask to join or enter. The server must name that kind in `--listed-rooms`. Your backend lists all rooms, including direct rooms and lobbies.
+func (c Commands) RoomList(ctx context.Context, m *wire.RoomList) (*wire.RoomListReply, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_RoomList{RoomList: m}})
+	return r.GetRoomList(), err
+}
+
+// DeleteAll deletes all messages that one user has sent to a room so far, newest first. Each message gets the same event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages.
+func (c Commands) DeleteAll(ctx context.Context, m *wire.DeleteAll) (*wire.DeleteAllReply, error) {
+	m = overlay(new(wire.DeleteAll), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_DeleteAll{DeleteAll: m}})
+	return r.GetDeleteAll(), err
+}
+
+// Report reports a message or a user to the app's operators. The report waits in a review queue, with a copy of the message as the reporter sees it now. Neither the reported user nor the room's moderators are notified.
+func (c Commands) Report(ctx context.Context, m *wire.Report) (*wire.ReportReply, error) {
+	m = overlay(new(wire.Report), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Report{Report: m}})
+	return r.GetReport(), err
+}
+
 // RoomJoin makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it.
 func (c Commands) RoomJoin(ctx context.Context, m *wire.RoomJoin) (*wire.RoomState, error) {
 	m = overlay(new(wire.RoomJoin), m)

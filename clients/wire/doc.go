@@ -12,6 +12,7 @@
 //	commands.go                         what the schema declares about each command
 //	room.go, epoch.go                   ids and logs of rooms that last
 //	push.go, webpush.go                 the events of push; a browser's subscription
+//	moderation.go                       the limits and events of room lists and reports
 //	frame.go, encode.go                 lines and frames; what the generated encoders are made of
 //	decode.go, decode_list.go, scan.go  the same for decoders, which say what is wrong and where
 //

@@ -60,6 +60,18 @@ func (x *Command) Name() string {
 		return "send"
 	case *Command_History:
 		return "history"
+	case *Command_RoomList:
+		return "room.list"
+	case *Command_DeleteAll:
+		return "delete_all"
+	case *Command_Report:
+		return "report"
+	case *Command_ReportList:
+		return "report.list"
+	case *Command_ReportGet:
+		return "report.get"
+	case *Command_ReportResolve:
+		return "report.resolve"
 	case *Command_RoomJoin:
 		return "room.join"
 	case *Command_RoomQuit:
@@ -343,6 +355,18 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Send.AppendJSON(putKey(b, start, `"send":`))
 	case *Command_History:
 		b = v.History.AppendJSON(putKey(b, start, `"history":`))
+	case *Command_RoomList:
+		b = v.RoomList.AppendJSON(putKey(b, start, `"room.list":`))
+	case *Command_DeleteAll:
+		b = v.DeleteAll.AppendJSON(putKey(b, start, `"delete_all":`))
+	case *Command_Report:
+		b = v.Report.AppendJSON(putKey(b, start, `"report":`))
+	case *Command_ReportList:
+		b = v.ReportList.AppendJSON(putKey(b, start, `"report.list":`))
+	case *Command_ReportGet:
+		b = v.ReportGet.AppendJSON(putKey(b, start, `"report.get":`))
+	case *Command_ReportResolve:
+		b = v.ReportResolve.AppendJSON(putKey(b, start, `"report.resolve":`))
 	case *Command_RoomJoin:
 		b = v.RoomJoin.AppendJSON(putKey(b, start, `"room.join":`))
 	case *Command_RoomQuit:
@@ -569,6 +593,36 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 			if v := new(History); f.alone(x.Method == nil, "history") {
 				x.Method = &Command_History{v}
 				f.end("history", v.decodeJSON(d))
+			}
+		case "room.list":
+			if v := new(RoomList); f.alone(x.Method == nil, "room.list") {
+				x.Method = &Command_RoomList{v}
+				f.end("room.list", v.decodeJSON(d))
+			}
+		case "delete_all":
+			if v := new(DeleteAll); f.alone(x.Method == nil, "delete_all") {
+				x.Method = &Command_DeleteAll{v}
+				f.end("delete_all", v.decodeJSON(d))
+			}
+		case "report":
+			if v := new(Report); f.alone(x.Method == nil, "report") {
+				x.Method = &Command_Report{v}
+				f.end("report", v.decodeJSON(d))
+			}
+		case "report.list":
+			if v := new(ReportList); f.alone(x.Method == nil, "report.list") {
+				x.Method = &Command_ReportList{v}
+				f.end("report.list", v.decodeJSON(d))
+			}
+		case "report.get":
+			if v := new(ReportGet); f.alone(x.Method == nil, "report.get") {
+				x.Method = &Command_ReportGet{v}
+				f.end("report.get", v.decodeJSON(d))
+			}
+		case "report.resolve":
+			if v := new(ReportResolve); f.alone(x.Method == nil, "report.resolve") {
+				x.Method = &Command_ReportResolve{v}
+				f.end("report.resolve", v.decodeJSON(d))
 			}
 		case "room.join":
 			if v := new(RoomJoin); f.alone(x.Method == nil, "room.join") {
@@ -849,6 +903,18 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.RoomRemove.AppendJSON(putKey(b, start, `"room.remove":`))
 	case *Reply_RoomMembers:
 		b = v.RoomMembers.AppendJSON(putKey(b, start, `"room.members":`))
+	case *Reply_RoomList:
+		b = v.RoomList.AppendJSON(putKey(b, start, `"room.list":`))
+	case *Reply_DeleteAll:
+		b = v.DeleteAll.AppendJSON(putKey(b, start, `"delete_all":`))
+	case *Reply_Report:
+		b = v.Report.AppendJSON(putKey(b, start, `"report":`))
+	case *Reply_ReportList:
+		b = v.ReportList.AppendJSON(putKey(b, start, `"report.list":`))
+	case *Reply_ReportGet:
+		b = v.ReportGet.AppendJSON(putKey(b, start, `"report.get":`))
+	case *Reply_ReportResolve:
+		b = v.ReportResolve.AppendJSON(putKey(b, start, `"report.resolve":`))
 	case *Reply_Read:
 		b = v.Read.AppendJSON(putKey(b, start, `"read":`))
 	case *Reply_Conversations:
@@ -1096,6 +1162,36 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(RoomMembersReply); f.alone(x.Body == nil, "room.members") {
 				x.Body = &Reply_RoomMembers{v}
 				f.end("room.members", v.decodeJSON(d))
+			}
+		case "room.list":
+			if v := new(RoomListReply); f.alone(x.Body == nil, "room.list") {
+				x.Body = &Reply_RoomList{v}
+				f.end("room.list", v.decodeJSON(d))
+			}
+		case "delete_all":
+			if v := new(DeleteAllReply); f.alone(x.Body == nil, "delete_all") {
+				x.Body = &Reply_DeleteAll{v}
+				f.end("delete_all", v.decodeJSON(d))
+			}
+		case "report":
+			if v := new(ReportReply); f.alone(x.Body == nil, "report") {
+				x.Body = &Reply_Report{v}
+				f.end("report", v.decodeJSON(d))
+			}
+		case "report.list":
+			if v := new(ReportListReply); f.alone(x.Body == nil, "report.list") {
+				x.Body = &Reply_ReportList{v}
+				f.end("report.list", v.decodeJSON(d))
+			}
+		case "report.get":
+			if v := new(OpenReport); f.alone(x.Body == nil, "report.get") {
+				x.Body = &Reply_ReportGet{v}
+				f.end("report.get", v.decodeJSON(d))
+			}
+		case "report.resolve":
+			if v := new(Empty); f.alone(x.Body == nil, "report.resolve") {
+				x.Body = &Reply_ReportResolve{v}
+				f.end("report.resolve", v.decodeJSON(d))
 			}
 		case "read":
 			if v := new(Conversation); f.alone(x.Body == nil, "read") {
@@ -4315,6 +4411,126 @@ func (x *RoomEnd) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomList) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"kind":`, x.Kind)
+	b = putString(b, start, `"prefix":`, x.Prefix)
+	b = putString(b, start, `"member":`, x.Member)
+	b = putString(b, start, `"creator":`, x.Creator)
+	b = putString(b, start, `"after":`, x.After)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	return append(b, '}')
+}
+
+func (x *RoomList) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "kind":
+			f.str(0, "kind", &x.Kind)
+		case "prefix":
+			f.str(1, "prefix", &x.Prefix)
+		case "member":
+			f.str(2, "member", &x.Member)
+		case "creator":
+			f.str(3, "creator", &x.Creator)
+		case "after":
+			f.str(4, "after", &x.After)
+		case "limit":
+			number(&f, 5, "limit", &x.Limit)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomListReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"rooms":`, x.Rooms)
+	b = putString(b, start, `"next":`, x.Next)
+	return append(b, '}')
+}
+
+func (x *RoomListReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "rooms":
+			messages(&f, 0, "rooms", &x.Rooms)
+		case "next":
+			f.str(1, "next", &x.Next)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomSummary) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"created_at":`, x.CreatedAt)
+	b = putNumber(b, start, `"members":`, x.Members)
+	b = putRaw(b, start, `"public":`, x.Public)
+	b = putMessage(b, start, `"settings":`, x.Settings)
+	b = putString(b, start, `"role":`, x.Role)
+	b = putBool(b, start, `"asking":`, x.Asking)
+	b = putString(b, start, `"owner":`, x.Owner)
+	b = putNumber(b, start, `"count":`, x.Count)
+	b = putNumber(b, start, `"at":`, x.At)
+	return append(b, '}')
+}
+
+func (x *RoomSummary) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "created_at":
+			number(&f, 1, "created_at", &x.CreatedAt)
+		case "members":
+			number(&f, 2, "members", &x.Members)
+		case "public":
+			f.raw(3, "public", &x.Public)
+		case "settings":
+			if v := new(RoomSettings); f.once(4, "settings") {
+				x.Settings = v
+				f.end("settings", v.decodeJSON(d))
+			}
+		case "role":
+			f.str(5, "role", &x.Role)
+		case "asking":
+			f.boolean(6, "asking", &x.Asking)
+		case "owner":
+			f.str(7, "owner", &x.Owner)
+		case "count":
+			number(&f, 8, "count", &x.Count)
+		case "at":
+			number(&f, 9, "at", &x.At)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *RoomMembers) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -4568,6 +4784,285 @@ func (x *Delete) decodeJSON(d *jx.Decoder) error {
 			f.str(2, "user", &x.User)
 		case "client_id":
 			f.str(3, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *DeleteAll) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"author":`, x.Author)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *DeleteAll) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "author":
+			f.str(1, "author", &x.Author)
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *DeleteAllReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putBool(b, start, `"pending":`, x.Pending)
+	return append(b, '}')
+}
+
+func (x *DeleteAllReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "pending":
+			f.boolean(0, "pending", &x.Pending)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Report) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"reason":`, x.Reason)
+	b = putString(b, start, `"comment":`, x.Comment)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *Report) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "user":
+			f.str(2, "user", &x.User)
+		case "reason":
+			f.str(3, "reason", &x.Reason)
+		case "comment":
+			f.str(4, "comment", &x.Comment)
+		case "client_id":
+			f.str(5, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ReportReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"id":`, x.Id)
+	return append(b, '}')
+}
+
+func (x *ReportReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "id":
+			number(&f, 0, "id", &x.Id)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ReportList) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"after":`, x.After)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	return append(b, '}')
+}
+
+func (x *ReportList) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "after":
+			number(&f, 0, "after", &x.After)
+		case "limit":
+			number(&f, 1, "limit", &x.Limit)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ReportListReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"reports":`, x.Reports)
+	b = putNumber(b, start, `"next":`, x.Next)
+	return append(b, '}')
+}
+
+func (x *ReportListReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "reports":
+			messages(&f, 0, "reports", &x.Reports)
+		case "next":
+			number(&f, 1, "next", &x.Next)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ReportGet) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"report":`, x.Report)
+	return append(b, '}')
+}
+
+func (x *ReportGet) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "report":
+			number(&f, 0, "report", &x.Report)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ReportResolve) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumbers(b, start, `"reports":`, x.Reports)
+	b = putString(b, start, `"note":`, x.Note)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *ReportResolve) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "reports":
+			f.numbers(0, "reports", &x.Reports)
+		case "note":
+			f.str(1, "note", &x.Note)
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *OpenReport) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putNumber(b, start, `"id":`, x.Id)
+	b = putNumber(b, start, `"at":`, x.At)
+	b = putNumber(b, start, `"expires_at":`, x.ExpiresAt)
+	b = putString(b, start, `"from":`, x.From)
+	b = putBool(b, start, `"from_erased":`, x.FromErased)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putMessage(b, start, `"message":`, x.Message)
+	b = putString(b, start, `"reason":`, x.Reason)
+	b = putString(b, start, `"comment":`, x.Comment)
+	return append(b, '}')
+}
+
+func (x *OpenReport) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "id":
+			number(&f, 0, "id", &x.Id)
+		case "at":
+			number(&f, 1, "at", &x.At)
+		case "expires_at":
+			number(&f, 2, "expires_at", &x.ExpiresAt)
+		case "from":
+			f.str(3, "from", &x.From)
+		case "from_erased":
+			f.boolean(4, "from_erased", &x.FromErased)
+		case "user":
+			f.str(5, "user", &x.User)
+		case "room":
+			f.str(6, "room", &x.Room)
+		case "message":
+			if v := new(RoomMessage); f.once(7, "message") {
+				x.Message = v
+				f.end("message", v.decodeJSON(d))
+			}
+		case "reason":
+			f.str(8, "reason", &x.Reason)
+		case "comment":
+			f.str(9, "comment", &x.Comment)
 		default:
 			f.skip()
 		}

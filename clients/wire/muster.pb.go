@@ -266,26 +266,28 @@ type CommandSpec_Owner int32
 
 const (
 	CommandSpec_OWNER_UNSPECIFIED CommandSpec_Owner = 0
-	CommandSpec_EDGE              CommandSpec_Owner = 1 // a handler on the edge node, which may send requests of its own to core nodes
-	CommandSpec_USER              CommandSpec_Owner = 2 // the caller's user actor
-	CommandSpec_ROOM              CommandSpec_Owner = 3 // the persistent room in the field `room`, or the caller's direct room with `user`
-	CommandSpec_CONVERSATIONS     CommandSpec_Owner = 4 // the caller's conversation list
-	CommandSpec_SEATS             CommandSpec_Owner = 5 // the caller's seats actor
-	CommandSpec_QUEUE             CommandSpec_Owner = 6 // the matchmaking queue in the field `pool`
-	CommandSpec_CLUSTER           CommandSpec_Owner = 7 // the shard that stores the cluster's keys
+	CommandSpec_EDGE              CommandSpec_Owner = 1  // a handler on the edge node, which may send requests of its own to core nodes
+	CommandSpec_USER              CommandSpec_Owner = 2  // the caller's user actor
+	CommandSpec_ROOM              CommandSpec_Owner = 3  // the persistent room in the field `room`, or the caller's direct room with `user`
+	CommandSpec_CONVERSATIONS     CommandSpec_Owner = 4  // the caller's conversation list
+	CommandSpec_SEATS             CommandSpec_Owner = 5  // the caller's seats actor
+	CommandSpec_QUEUE             CommandSpec_Owner = 6  // the matchmaking queue in the field `pool`
+	CommandSpec_CLUSTER           CommandSpec_Owner = 7  // the shard that stores the cluster's keys
+	CommandSpec_REPORTS           CommandSpec_Owner = 20 // the app's review queue
 )
 
 // Enum value maps for CommandSpec_Owner.
 var (
 	CommandSpec_Owner_name = map[int32]string{
-		0: "OWNER_UNSPECIFIED",
-		1: "EDGE",
-		2: "USER",
-		3: "ROOM",
-		4: "CONVERSATIONS",
-		5: "SEATS",
-		6: "QUEUE",
-		7: "CLUSTER",
+		0:  "OWNER_UNSPECIFIED",
+		1:  "EDGE",
+		2:  "USER",
+		3:  "ROOM",
+		4:  "CONVERSATIONS",
+		5:  "SEATS",
+		6:  "QUEUE",
+		7:  "CLUSTER",
+		20: "REPORTS",
 	}
 	CommandSpec_Owner_value = map[string]int32{
 		"OWNER_UNSPECIFIED": 0,
@@ -296,6 +298,7 @@ var (
 		"SEATS":             5,
 		"QUEUE":             6,
 		"CLUSTER":           7,
+		"REPORTS":           20,
 	}
 )
 
@@ -729,6 +732,12 @@ type Command struct {
 	//	*Command_RoomGet
 	//	*Command_Send
 	//	*Command_History
+	//	*Command_RoomList
+	//	*Command_DeleteAll
+	//	*Command_Report
+	//	*Command_ReportList
+	//	*Command_ReportGet
+	//	*Command_ReportResolve
 	//	*Command_RoomJoin
 	//	*Command_RoomQuit
 	//	*Command_RoomAdd
@@ -1069,6 +1078,60 @@ func (x *Command) GetHistory() *History {
 	if x != nil {
 		if x, ok := x.Method.(*Command_History); ok {
 			return x.History
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRoomList() *RoomList {
+	if x != nil {
+		if x, ok := x.Method.(*Command_RoomList); ok {
+			return x.RoomList
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetDeleteAll() *DeleteAll {
+	if x != nil {
+		if x, ok := x.Method.(*Command_DeleteAll); ok {
+			return x.DeleteAll
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReport() *Report {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Report); ok {
+			return x.Report
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReportList() *ReportList {
+	if x != nil {
+		if x, ok := x.Method.(*Command_ReportList); ok {
+			return x.ReportList
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReportGet() *ReportGet {
+	if x != nil {
+		if x, ok := x.Method.(*Command_ReportGet); ok {
+			return x.ReportGet
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReportResolve() *ReportResolve {
+	if x != nil {
+		if x, ok := x.Method.(*Command_ReportResolve); ok {
+			return x.ReportResolve
 		}
 	}
 	return nil
@@ -1537,6 +1600,30 @@ type Command_History struct {
 	History *History `protobuf:"bytes,28,opt,name=history,proto3,oneof"`
 }
 
+type Command_RoomList struct {
+	RoomList *RoomList `protobuf:"bytes,175,opt,name=room_list,json=room.list,proto3,oneof"`
+}
+
+type Command_DeleteAll struct {
+	DeleteAll *DeleteAll `protobuf:"bytes,176,opt,name=delete_all,json=deleteAll,proto3,oneof"`
+}
+
+type Command_Report struct {
+	Report *Report `protobuf:"bytes,177,opt,name=report,proto3,oneof"`
+}
+
+type Command_ReportList struct {
+	ReportList *ReportList `protobuf:"bytes,178,opt,name=report_list,json=report.list,proto3,oneof"`
+}
+
+type Command_ReportGet struct {
+	ReportGet *ReportGet `protobuf:"bytes,179,opt,name=report_get,json=report.get,proto3,oneof"`
+}
+
+type Command_ReportResolve struct {
+	ReportResolve *ReportResolve `protobuf:"bytes,180,opt,name=report_resolve,json=report.resolve,proto3,oneof"`
+}
+
 type Command_RoomJoin struct {
 	RoomJoin *RoomJoin `protobuf:"bytes,29,opt,name=room_join,json=room.join,proto3,oneof"`
 }
@@ -1747,6 +1834,18 @@ func (*Command_Send) isCommand_Method() {}
 
 func (*Command_History) isCommand_Method() {}
 
+func (*Command_RoomList) isCommand_Method() {}
+
+func (*Command_DeleteAll) isCommand_Method() {}
+
+func (*Command_Report) isCommand_Method() {}
+
+func (*Command_ReportList) isCommand_Method() {}
+
+func (*Command_ReportGet) isCommand_Method() {}
+
+func (*Command_ReportResolve) isCommand_Method() {}
+
 func (*Command_RoomJoin) isCommand_Method() {}
 
 func (*Command_RoomQuit) isCommand_Method() {}
@@ -1866,6 +1965,12 @@ type Reply struct {
 	//	*Reply_RoomAdd
 	//	*Reply_RoomRemove
 	//	*Reply_RoomMembers
+	//	*Reply_RoomList
+	//	*Reply_DeleteAll
+	//	*Reply_Report
+	//	*Reply_ReportList
+	//	*Reply_ReportGet
+	//	*Reply_ReportResolve
 	//	*Reply_Read
 	//	*Reply_Conversations
 	//	*Reply_Conversation
@@ -2250,6 +2355,60 @@ func (x *Reply) GetRoomMembers() *RoomMembersReply {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_RoomMembers); ok {
 			return x.RoomMembers
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetRoomList() *RoomListReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_RoomList); ok {
+			return x.RoomList
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetDeleteAll() *DeleteAllReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_DeleteAll); ok {
+			return x.DeleteAll
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetReport() *ReportReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Report); ok {
+			return x.Report
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetReportList() *ReportListReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_ReportList); ok {
+			return x.ReportList
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetReportGet() *OpenReport {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_ReportGet); ok {
+			return x.ReportGet
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetReportResolve() *Empty {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_ReportResolve); ok {
+			return x.ReportResolve
 		}
 	}
 	return nil
@@ -2701,6 +2860,30 @@ type Reply_RoomMembers struct {
 	RoomMembers *RoomMembersReply `protobuf:"bytes,39,opt,name=room_members,json=room.members,proto3,oneof"`
 }
 
+type Reply_RoomList struct {
+	RoomList *RoomListReply `protobuf:"bytes,175,opt,name=room_list,json=room.list,proto3,oneof"`
+}
+
+type Reply_DeleteAll struct {
+	DeleteAll *DeleteAllReply `protobuf:"bytes,176,opt,name=delete_all,json=deleteAll,proto3,oneof"`
+}
+
+type Reply_Report struct {
+	Report *ReportReply `protobuf:"bytes,177,opt,name=report,proto3,oneof"`
+}
+
+type Reply_ReportList struct {
+	ReportList *ReportListReply `protobuf:"bytes,178,opt,name=report_list,json=report.list,proto3,oneof"`
+}
+
+type Reply_ReportGet struct {
+	ReportGet *OpenReport `protobuf:"bytes,179,opt,name=report_get,json=report.get,proto3,oneof"`
+}
+
+type Reply_ReportResolve struct {
+	ReportResolve *Empty `protobuf:"bytes,180,opt,name=report_resolve,json=report.resolve,proto3,oneof"`
+}
+
 type Reply_Read struct {
 	Read *Conversation `protobuf:"bytes,45,opt,name=read,proto3,oneof"`
 }
@@ -2904,6 +3087,18 @@ func (*Reply_RoomAdd) isReply_Body() {}
 func (*Reply_RoomRemove) isReply_Body() {}
 
 func (*Reply_RoomMembers) isReply_Body() {}
+
+func (*Reply_RoomList) isReply_Body() {}
+
+func (*Reply_DeleteAll) isReply_Body() {}
+
+func (*Reply_Report) isReply_Body() {}
+
+func (*Reply_ReportList) isReply_Body() {}
+
+func (*Reply_ReportGet) isReply_Body() {}
+
+func (*Reply_ReportResolve) isReply_Body() {}
 
 func (*Reply_Read) isReply_Body() {}
 
@@ -9921,6 +10116,282 @@ func (x *RoomEnd) GetClientId() string {
 	return ""
 }
 
+// RoomList returns one page of persistent rooms, sorted by room ID. A user lists the open rooms of one kind: those that
+// anyone may join, ask to join or enter. The server must name that kind in `--listed-rooms`. Your backend lists all
+// rooms, including direct rooms and lobbies.
+type RoomList struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Return only the rooms of this kind. Required, unless your backend lists rooms for itself.
+	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	// Return only the rooms whose ID starts with this text, for example `team:sales`.
+	Prefix string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// Return only the rooms that this user is a member of. Only your backend can set this.
+	Member string `protobuf:"bytes,3,opt,name=member,proto3" json:"member,omitempty"`
+	// Return only the rooms that this user created. Only your backend can set this.
+	Creator string `protobuf:"bytes,4,opt,name=creator,proto3" json:"creator,omitempty"`
+	// The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's `next`.
+	After string `protobuf:"bytes,5,opt,name=after,proto3" json:"after,omitempty"`
+	// The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
+	Limit         uint32 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomList) Reset() {
+	*x = RoomList{}
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomList) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomList) ProtoMessage() {}
+
+func (x *RoomList) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomList.ProtoReflect.Descriptor instead.
+func (*RoomList) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+}
+
+func (x *RoomList) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *RoomList) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *RoomList) GetMember() string {
+	if x != nil {
+		return x.Member
+	}
+	return ""
+}
+
+func (x *RoomList) GetCreator() string {
+	if x != nil {
+		return x.Creator
+	}
+	return ""
+}
+
+func (x *RoomList) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *RoomList) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// RoomListReply is one page of rooms.
+type RoomListReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The rooms on this page, sorted by room ID.
+	Rooms []*RoomSummary `protobuf:"bytes,1,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	// The cursor to pass as `after` for the next page. Absent on the last page. Any page can be short or empty.
+	Next          string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomListReply) Reset() {
+	*x = RoomListReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomListReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomListReply) ProtoMessage() {}
+
+func (x *RoomListReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomListReply.ProtoReflect.Descriptor instead.
+func (*RoomListReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+}
+
+func (x *RoomListReply) GetRooms() []*RoomSummary {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
+func (x *RoomListReply) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
+// RoomSummary describes a room in a list of rooms.
+type RoomSummary struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// When the room was created, in Unix milliseconds.
+	CreatedAt uint64 `protobuf:"varint,2,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
+	// The number of members.
+	Members uint32 `protobuf:"varint,3,opt,name=members,proto3" json:"members,omitempty"`
+	// The `public` part of the room's document, which typically has its title.
+	Public string `protobuf:"bytes,4,opt,name=public,proto3" json:"public,omitempty"`
+	// The room's settings.
+	Settings *RoomSettings `protobuf:"bytes,5,opt,name=settings,proto3" json:"settings,omitempty"`
+	// The role of the requesting user, or of the user in the filter `member`. Absent if they are not a member.
+	Role string `protobuf:"bytes,6,opt,name=role,proto3" json:"role,omitempty"`
+	// True if the requesting user has asked to join and no moderator has decided yet.
+	Asking bool `protobuf:"varint,7,opt,name=asking,proto3" json:"asking,omitempty"`
+	// The room's owner, if it has one. Returned only to your backend.
+	Owner string `protobuf:"bytes,8,opt,name=owner,proto3" json:"owner,omitempty"`
+	// The number of messages sent to the room, including deleted and expired ones. Returned only to your backend.
+	Count uint64 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`
+	// When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds. Returned
+	// only to your backend.
+	At            uint64 `protobuf:"varint,10,opt,name=at,proto3" json:"at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomSummary) Reset() {
+	*x = RoomSummary{}
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomSummary) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomSummary) ProtoMessage() {}
+
+func (x *RoomSummary) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomSummary.ProtoReflect.Descriptor instead.
+func (*RoomSummary) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+}
+
+func (x *RoomSummary) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomSummary) GetCreatedAt() uint64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
+func (x *RoomSummary) GetMembers() uint32 {
+	if x != nil {
+		return x.Members
+	}
+	return 0
+}
+
+func (x *RoomSummary) GetPublic() string {
+	if x != nil {
+		return x.Public
+	}
+	return ""
+}
+
+func (x *RoomSummary) GetSettings() *RoomSettings {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
+}
+
+func (x *RoomSummary) GetRole() string {
+	if x != nil {
+		return x.Role
+	}
+	return ""
+}
+
+func (x *RoomSummary) GetAsking() bool {
+	if x != nil {
+		return x.Asking
+	}
+	return false
+}
+
+func (x *RoomSummary) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *RoomSummary) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *RoomSummary) GetAt() uint64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
 // RoomMembers returns one page of a room's members, sorted by user ID.
 type RoomMembers struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -9940,7 +10411,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9952,7 +10423,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9965,7 +10436,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -10016,7 +10487,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10028,7 +10499,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10041,7 +10512,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -10081,7 +10552,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10093,7 +10564,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10106,7 +10577,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -10194,7 +10665,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10206,7 +10677,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10219,7 +10690,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Send) GetRoom() string {
@@ -10310,7 +10781,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10322,7 +10793,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10335,7 +10806,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -10389,7 +10860,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10401,7 +10872,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10414,7 +10885,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Edit) GetRoom() string {
@@ -10477,7 +10948,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10489,7 +10960,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10502,7 +10973,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Delete) GetRoom() string {
@@ -10533,6 +11004,607 @@ func (x *Delete) GetClientId() string {
 	return ""
 }
 
+// DeleteAll deletes all messages that one user has sent to a room so far, newest first. Each message gets the same
+// event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages.
+type DeleteAll struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The user whose messages to delete. They need not be a member any more.
+	Author string `protobuf:"bytes,2,opt,name=author,proto3" json:"author,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteAll) Reset() {
+	*x = DeleteAll{}
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteAll) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteAll) ProtoMessage() {}
+
+func (x *DeleteAll) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteAll.ProtoReflect.Descriptor instead.
+func (*DeleteAll) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+}
+
+func (x *DeleteAll) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *DeleteAll) GetAuthor() string {
+	if x != nil {
+		return x.Author
+	}
+	return ""
+}
+
+func (x *DeleteAll) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// DeleteAllReply confirms that a user's messages are deleted, or are certain to be.
+type DeleteAllReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// True if the deletion continues in the background.
+	Pending       bool `protobuf:"varint,1,opt,name=pending,proto3" json:"pending,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeleteAllReply) Reset() {
+	*x = DeleteAllReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeleteAllReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeleteAllReply) ProtoMessage() {}
+
+func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeleteAllReply.ProtoReflect.Descriptor instead.
+func (*DeleteAllReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+}
+
+func (x *DeleteAllReply) GetPending() bool {
+	if x != nil {
+		return x.Pending
+	}
+	return false
+}
+
+// Report reports a message or a user to the app's operators. The report waits in a review queue, with a copy of the
+// message as the reporter sees it now. Neither the reported user nor the room's moderators are notified.
+type Report struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room of the message. In a report of a user, optionally the room in which the abuse happened.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The offset of the message to report. Omit it to report `user`.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	// A category of your choice, for example `spam`. Must match `[A-Za-z0-9._@+=-]{1,32}`.
+	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The reporter's own explanation. At most 1,000 characters.
+	Comment string `protobuf:"bytes,5,opt,name=comment,proto3" json:"comment,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Report) Reset() {
+	*x = Report{}
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Report) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Report) ProtoMessage() {}
+
+func (x *Report) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Report.ProtoReflect.Descriptor instead.
+func (*Report) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+}
+
+func (x *Report) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Report) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Report) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Report) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Report) GetComment() string {
+	if x != nil {
+		return x.Comment
+	}
+	return ""
+}
+
+func (x *Report) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// ReportReply confirms that a report is durably stored.
+type ReportReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The report ID.
+	Id            uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportReply) Reset() {
+	*x = ReportReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportReply) ProtoMessage() {}
+
+func (x *ReportReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportReply.ProtoReflect.Descriptor instead.
+func (*ReportReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+}
+
+func (x *ReportReply) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+// ReportList returns one page of the review queue, oldest report first. Only your backend can call it.
+type ReportList struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The pagination cursor: return the reports with a greater ID. Pass the previous page's `next`.
+	After uint64 `protobuf:"varint,1,opt,name=after,proto3" json:"after,omitempty"`
+	// The maximum number of reports to return. At most 100; defaults to 50.
+	Limit         uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportList) Reset() {
+	*x = ReportList{}
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportList) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportList) ProtoMessage() {}
+
+func (x *ReportList) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportList.ProtoReflect.Descriptor instead.
+func (*ReportList) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+}
+
+func (x *ReportList) GetAfter() uint64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
+func (x *ReportList) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// ReportListReply is one page of the review queue.
+type ReportListReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The reports on this page, oldest first.
+	Reports []*OpenReport `protobuf:"bytes,1,rep,name=reports,proto3" json:"reports,omitempty"`
+	// The cursor to pass as `after` for the next page. Absent on the last page.
+	Next          uint64 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportListReply) Reset() {
+	*x = ReportListReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportListReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportListReply) ProtoMessage() {}
+
+func (x *ReportListReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportListReply.ProtoReflect.Descriptor instead.
+func (*ReportListReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+}
+
+func (x *ReportListReply) GetReports() []*OpenReport {
+	if x != nil {
+		return x.Reports
+	}
+	return nil
+}
+
+func (x *ReportListReply) GetNext() uint64 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
+// ReportGet returns one report from the review queue. Only your backend can call it.
+type ReportGet struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The report ID.
+	Report        uint64 `protobuf:"varint,1,opt,name=report,proto3" json:"report,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportGet) Reset() {
+	*x = ReportGet{}
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportGet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportGet) ProtoMessage() {}
+
+func (x *ReportGet) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportGet.ProtoReflect.Descriptor instead.
+func (*ReportGet) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+}
+
+func (x *ReportGet) GetReport() uint64 {
+	if x != nil {
+		return x.Report
+	}
+	return 0
+}
+
+// ReportResolve removes reports from the review queue and deletes them. Only your backend can call it.
+type ReportResolve struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The IDs of the reports. At most 100. A report that is no longer in the queue counts as resolved.
+	Reports []uint64 `protobuf:"varint,1,rep,packed,name=reports,proto3" json:"reports,omitempty"`
+	// What was decided, for the action log and the event `report.resolved`. At most 256 characters.
+	Note string `protobuf:"bytes,2,opt,name=note,proto3" json:"note,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportResolve) Reset() {
+	*x = ReportResolve{}
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportResolve) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportResolve) ProtoMessage() {}
+
+func (x *ReportResolve) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportResolve.ProtoReflect.Descriptor instead.
+func (*ReportResolve) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+}
+
+func (x *ReportResolve) GetReports() []uint64 {
+	if x != nil {
+		return x.Reports
+	}
+	return nil
+}
+
+func (x *ReportResolve) GetNote() string {
+	if x != nil {
+		return x.Note
+	}
+	return ""
+}
+
+func (x *ReportResolve) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// OpenReport is a report in the review queue.
+type OpenReport struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The report ID. A later report has a greater ID.
+	Id uint64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// When the report was made, in Unix milliseconds.
+	At uint64 `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`
+	// When Muster deletes the report unless it is resolved first, in Unix milliseconds.
+	ExpiresAt uint64 `protobuf:"varint,3,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	// The reporter. Absent if your backend made the report, or if `from_erased` is true.
+	From string `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
+	// True if the reporter has been erased. The report then has no `from` and no `comment`.
+	FromErased bool `protobuf:"varint,5,opt,name=from_erased,json=fromErased,proto3" json:"from_erased,omitempty"`
+	// The reported user, or the author of the reported message. Absent if your backend wrote the message, or if its
+	// author has been erased.
+	User string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
+	// The room of the message, or the room that the reporter named.
+	Room string `protobuf:"bytes,7,opt,name=room,proto3" json:"room,omitempty"`
+	// The reported message as the reporter saw it. Editing or deleting the message does not change this copy. Absent in
+	// a report of a user.
+	Message *RoomMessage `protobuf:"bytes,8,opt,name=message,proto3" json:"message,omitempty"`
+	// The category that the reporter chose.
+	Reason string `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The reporter's own explanation.
+	Comment       string `protobuf:"bytes,10,opt,name=comment,proto3" json:"comment,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenReport) Reset() {
+	*x = OpenReport{}
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenReport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenReport) ProtoMessage() {}
+
+func (x *OpenReport) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenReport.ProtoReflect.Descriptor instead.
+func (*OpenReport) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+}
+
+func (x *OpenReport) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *OpenReport) GetAt() uint64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *OpenReport) GetExpiresAt() uint64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
+func (x *OpenReport) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *OpenReport) GetFromErased() bool {
+	if x != nil {
+		return x.FromErased
+	}
+	return false
+}
+
+func (x *OpenReport) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *OpenReport) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *OpenReport) GetMessage() *RoomMessage {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *OpenReport) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *OpenReport) GetComment() string {
+	if x != nil {
+		return x.Comment
+	}
+	return ""
+}
+
 // React adds the user's reaction to a message, or removes it. A member can react once with each key.
 type React struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -10556,7 +11628,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10568,7 +11640,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10581,7 +11653,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *React) GetRoom() string {
@@ -10641,7 +11713,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10653,7 +11725,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10666,7 +11738,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -10706,7 +11778,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10718,7 +11790,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10731,7 +11803,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Reaction) GetKey() string {
@@ -10774,7 +11846,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10786,7 +11858,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10799,7 +11871,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Pin) GetRoom() string {
@@ -10848,7 +11920,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10860,7 +11932,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10873,7 +11945,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -10919,7 +11991,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10931,7 +12003,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10944,7 +12016,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Pins) GetRoom() string {
@@ -10981,7 +12053,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10993,7 +12065,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11006,7 +12078,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -11039,7 +12111,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11051,7 +12123,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11064,7 +12136,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -11101,7 +12173,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11113,7 +12185,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11126,7 +12198,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -11159,7 +12231,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11171,7 +12243,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11184,7 +12256,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -11233,7 +12305,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11245,7 +12317,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11258,7 +12330,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Append) GetRoom() string {
@@ -11321,7 +12393,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11333,7 +12405,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11346,7 +12418,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -11374,7 +12446,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11386,7 +12458,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11399,7 +12471,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -11460,7 +12532,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11472,7 +12544,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11485,7 +12557,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -11564,7 +12636,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11576,7 +12648,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11589,7 +12661,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -11619,7 +12691,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11631,7 +12703,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11644,7 +12716,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -11682,7 +12754,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11694,7 +12766,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11707,7 +12779,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Cast) GetRoom() string {
@@ -11765,7 +12837,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11777,7 +12849,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11790,7 +12862,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -11855,7 +12927,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11867,7 +12939,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11880,7 +12952,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *History) GetRoom() string {
@@ -11945,7 +13017,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11957,7 +13029,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11970,7 +13042,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -11998,7 +13070,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12010,7 +13082,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12023,7 +13095,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -12046,7 +13118,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12058,7 +13130,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12071,7 +13143,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -12105,7 +13177,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12117,7 +13189,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12130,7 +13202,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Read) GetRoom() string {
@@ -12175,7 +13247,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12187,7 +13259,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12200,7 +13272,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -12230,7 +13302,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12242,7 +13314,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12255,7 +13327,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -12316,7 +13388,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12328,7 +13400,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12341,7 +13413,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -12464,7 +13536,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12476,7 +13548,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12489,7 +13561,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -12535,7 +13607,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12547,7 +13619,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12560,7 +13632,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -12637,7 +13709,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12649,7 +13721,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12662,7 +13734,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -12816,7 +13888,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12828,7 +13900,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12841,7 +13913,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -13053,7 +14125,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13065,7 +14137,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13078,7 +14150,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -13108,7 +14180,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13120,7 +14192,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13133,7 +14205,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -13163,7 +14235,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13175,7 +14247,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13188,7 +14260,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -13228,7 +14300,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13240,7 +14312,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13253,7 +14325,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -13317,7 +14389,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13329,7 +14401,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13342,7 +14414,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Contact) GetUser() string {
@@ -13377,7 +14449,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13389,7 +14461,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13402,7 +14474,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -13425,7 +14497,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13437,7 +14509,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13450,7 +14522,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -13480,7 +14552,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13492,7 +14564,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13505,7 +14577,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -13545,7 +14617,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13557,7 +14629,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13570,7 +14642,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -13632,7 +14704,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13644,7 +14716,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13657,7 +14729,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Block) GetAdd() []string {
@@ -13710,7 +14782,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13722,7 +14794,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13735,7 +14807,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Publish) GetUser() string {
@@ -13800,7 +14872,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13812,7 +14884,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13825,7 +14897,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -13863,7 +14935,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13875,7 +14947,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13888,7 +14960,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -13932,7 +15004,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13944,7 +15016,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13957,7 +15029,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -13997,7 +15069,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14009,7 +15081,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14022,7 +15094,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -14078,7 +15150,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14090,7 +15162,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14103,7 +15175,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Device) GetProvider() string {
@@ -14144,7 +15216,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14156,7 +15228,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14169,7 +15241,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -14183,7 +15255,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14195,7 +15267,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14208,7 +15280,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -14239,7 +15311,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14251,7 +15323,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14264,7 +15336,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -14318,7 +15390,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14330,7 +15402,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14343,7 +15415,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -14397,7 +15469,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14409,7 +15481,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14422,7 +15494,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -14513,7 +15585,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14525,7 +15597,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14538,7 +15610,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Occupant) GetUser() string {
@@ -14582,7 +15654,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14594,7 +15666,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14607,7 +15679,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -14662,7 +15734,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14674,7 +15746,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14687,7 +15759,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Presence) GetUser() string {
@@ -14805,7 +15877,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14817,7 +15889,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14830,7 +15902,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -14880,7 +15952,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14892,7 +15964,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14905,7 +15977,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -14972,7 +16044,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14984,7 +16056,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14997,7 +16069,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -15069,7 +16141,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15081,7 +16153,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15094,7 +16166,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -15127,7 +16199,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15139,7 +16211,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15152,7 +16224,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -15193,7 +16265,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15205,7 +16277,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15218,7 +16290,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -15260,7 +16332,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15272,7 +16344,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15285,7 +16357,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -15348,7 +16420,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15360,7 +16432,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15373,7 +16445,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -15606,7 +16678,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xe1\x04\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xee\x04\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
@@ -15616,7 +16688,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05retry\x18\x04 \x01(\x0e2\x1c.muster.v1.CommandSpec.RetryR\x05retry\x12*\n" +
 	"\x11ignores_client_id\x18\x05 \x01(\bR\x0fignoresClientId\x12 \n" +
 	"\vsessionless\x18\x06 \x01(\bR\vsessionless\x12\x19\n" +
-	"\bown_user\x18\a \x01(\bR\aownUser\"r\n" +
+	"\bown_user\x18\a \x01(\bR\aownUser\"\x7f\n" +
 	"\x05Owner\x12\x15\n" +
 	"\x11OWNER_UNSPECIFIED\x10\x00\x12\b\n" +
 	"\x04EDGE\x10\x01\x12\b\n" +
@@ -15625,7 +16697,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\rCONVERSATIONS\x10\x04\x12\t\n" +
 	"\x05SEATS\x10\x05\x12\t\n" +
 	"\x05QUEUE\x10\x06\x12\v\n" +
-	"\aCLUSTER\x10\a\"l\n" +
+	"\aCLUSTER\x10\a\x12\v\n" +
+	"\aREPORTS\x10\x14\"l\n" +
 	"\n" +
 	"Permission\x12\x1a\n" +
 	"\x16PERMISSION_UNSPECIFIED\x10\x00\x12\n" +
@@ -15653,7 +16726,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xd9g\n" +
+	"\x04NONE\x10\x02\"\x90s\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -15722,7 +16795,30 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xe9\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xd8\x01\n" +
 	"\x04send\x12\x1ePOST /v1/rooms/{room}/messages\x1a\x18Send a message to a room\"\x93\x01A successful response means that the message is durably stored. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.8\x01H\x00R\x04send\x12\x8e\x01\n" +
 	"\ahistory\x18\x1c \x01(\v2\x12.muster.v1.HistoryB^\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18P\n" +
-	"\ahistory\x12\x1dGET /v1/rooms/{room}/messages\x1a\x1dList a room's message historyB\ahistoryH\x00R\ahistory\x12\xa3\x03\n" +
+	"\ahistory\x12\x1dGET /v1/rooms/{room}/messages\x1a\x1dList a room's message historyB\ahistoryH\x00R\ahistory\x12\xd1\x02\n" +
+	"\troom_list\x18\xaf\x01 \x01(\v2\x13.muster.v1.RoomListB\x9a\x02\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\x87\x02\n" +
+	"\n" +
+	"list-rooms\x12\rGET /v1/rooms\x1a\x15List persistent rooms\"\xd2\x01Returns all rooms of the app, sorted by ID, or those of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be short or empty, so continue until next is absent.H\x00R\troom.list\x12\xa3\x02\n" +
+	"\n" +
+	"delete_all\x18\xb0\x01 \x01(\v2\x14.muster.v1.DeleteAllB\xea\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xd9\x01\n" +
+	"\n" +
+	"delete-all\x12%POST /v1/rooms/{room}/messages/delete\x1a'Delete all messages of a user in a room\"{If the response has pending, the deletion continues in the background. Repeat the request to find out when it has finished.H\x00R\tdeleteAll\x12\xe0\x01\n" +
+	"\x06report\x18\xb1\x01 \x01(\v2\x11.muster.v1.ReportB\xb1\x01\x9a\xb5\x18\b\b\x14\x10\x02\x18\x01 \x02\xa2\xb5\x18\xa0\x01\n" +
+	"\x06report\x12\x10POST /v1/reports\x1a\x1aReport a message or a user\"\\The query parameter user names the reporter. Without it, the report comes from your backend.*\n" +
+	"moderationH\x00R\x06report\x12\xc1\x01\n" +
+	"\vreport_list\x18\xb2\x01 \x01(\v2\x15.muster.v1.ReportListB\x84\x01\x9a\xb5\x18\b\b\x14\x10\x05\x18\x00 \x01\xa2\xb5\x18t\n" +
+	"\flist-reports\x12\x0fGET /v1/reports\x1a\x11List open reports\"4Returns the app's review queue, oldest report first.*\n" +
+	"moderationH\x00R\vreport.list\x12\x8f\x01\n" +
+	"\n" +
+	"report_get\x18\xb3\x01 \x01(\v2\x14.muster.v1.ReportGetBV\x9a\xb5\x18\b\b\x14\x10\x05\x18\x00 \x01\xa2\xb5\x18F\n" +
+	"\n" +
+	"get-report\x12\x18GET /v1/reports/{report}\x1a\x12Get an open report*\n" +
+	"moderationH\x00R\n" +
+	"report.get\x12\x81\x02\n" +
+	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x18.muster.v1.ReportResolveB\xbb\x01\x9a\xb5\x18\b\b\x14\x10\x05\x18\x01 \x02\xa2\xb5\x18\xaa\x01\n" +
+	"\x0fresolve-reports\x12\x14POST /v1/resolutions\x1a\x0fResolve reports\"dDeletes the reports with their copies of messages. It does nothing to the messages or their authors.*\n" +
+	"moderationH\x00R\x0ereport.resolve\x12\xa3\x03\n" +
 	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\xed\x02\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
 	"\tjoin-room\x12\x1aPOST /v1/rooms/{room}/join\x1a\x15Join a room as a user\"FThe room's log records that the user joined, not that they were added.0\x01\xa2\xb5\x18\xcf\x01\n" +
 	"\n" +
@@ -15820,7 +16916,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.H\x00R\x05unpin\x12\xc7\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\x9f\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8e\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.H\x00R\x04pinsB\b\n" +
-	"\x06method\"\xf9\x1b\n" +
+	"\x06method\"\xdc\x1e\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -15862,7 +16958,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\troom_quit\x18$ \x01(\v2\x10.muster.v1.EmptyH\x00R\troom.quit\x122\n" +
 	"\broom_add\x18% \x01(\v2\x14.muster.v1.RoomStateH\x00R\broom.add\x128\n" +
 	"\vroom_remove\x18& \x01(\v2\x14.muster.v1.RoomStateH\x00R\vroom.remove\x12A\n" +
-	"\froom_members\x18' \x01(\v2\x1b.muster.v1.RoomMembersReplyH\x00R\froom.members\x12-\n" +
+	"\froom_members\x18' \x01(\v2\x1b.muster.v1.RoomMembersReplyH\x00R\froom.members\x129\n" +
+	"\troom_list\x18\xaf\x01 \x01(\v2\x18.muster.v1.RoomListReplyH\x00R\troom.list\x12;\n" +
+	"\n" +
+	"delete_all\x18\xb0\x01 \x01(\v2\x19.muster.v1.DeleteAllReplyH\x00R\tdeleteAll\x121\n" +
+	"\x06report\x18\xb1\x01 \x01(\v2\x16.muster.v1.ReportReplyH\x00R\x06report\x12?\n" +
+	"\vreport_list\x18\xb2\x01 \x01(\v2\x1a.muster.v1.ReportListReplyH\x00R\vreport.list\x128\n" +
+	"\n" +
+	"report_get\x18\xb3\x01 \x01(\v2\x15.muster.v1.OpenReportH\x00R\n" +
+	"report.get\x12;\n" +
+	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x10.muster.v1.EmptyH\x00R\x0ereport.resolve\x12-\n" +
 	"\x04read\x18- \x01(\v2\x17.muster.v1.ConversationH\x00R\x04read\x12E\n" +
 	"\rconversations\x18. \x01(\v2\x1d.muster.v1.ConversationsReplyH\x00R\rconversations\x126\n" +
 	"\fconversation\x18/ \x01(\v2\x10.muster.v1.EmptyH\x00R\fconversation\x122\n" +
@@ -16499,7 +17604,30 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05final\x18- \x01(\bR\x05final\"@\n" +
 	"\aRoomEnd\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\x83\x01\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\x94\x01\n" +
+	"\bRoomList\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x16\n" +
+	"\x06member\x18\x03 \x01(\tR\x06member\x12\x18\n" +
+	"\acreator\x18\x04 \x01(\tR\acreator\x12\x14\n" +
+	"\x05after\x18\x05 \x01(\tR\x05after\x12\x14\n" +
+	"\x05limit\x18\x06 \x01(\rR\x05limit\"Q\n" +
+	"\rRoomListReply\x12,\n" +
+	"\x05rooms\x18\x01 \x03(\v2\x16.muster.v1.RoomSummaryR\x05rooms\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\xbd\x02\n" +
+	"\vRoomSummary\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12#\n" +
+	"\n" +
+	"created_at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\tcreatedAt\x12\x18\n" +
+	"\amembers\x18\x03 \x01(\rR\amembers\x12\x1c\n" +
+	"\x06public\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x123\n" +
+	"\bsettings\x18\x05 \x01(\v2\x17.muster.v1.RoomSettingsR\bsettings\x12.\n" +
+	"\x04role\x18\x06 \x01(\tB\x1a\xb2\xb5\x18\x16member moderator ownerR\x04role\x12\x16\n" +
+	"\x06asking\x18\a \x01(\bR\x06asking\x12\x14\n" +
+	"\x05owner\x18\b \x01(\tR\x05owner\x12\x14\n" +
+	"\x05count\x18\t \x01(\x04R\x05count\x12\x0e\n" +
+	"\x02at\x18\n" +
+	" \x01(\x04R\x02at\"\x83\x01\n" +
 	"\vRoomMembers\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
@@ -16548,7 +17676,50 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"\x94\x01\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"`\n" +
+	"\tDeleteAll\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
+	"\x06author\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x06author\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"*\n" +
+	"\x0eDeleteAllReply\x12\x18\n" +
+	"\apending\x18\x01 \x01(\bR\apending\"\x97\x01\n" +
+	"\x06Report\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x16\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12\x16\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x18\n" +
+	"\acomment\x18\x05 \x01(\tR\acomment\x12\x1b\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientId\"#\n" +
+	"\vReportReply\x12\x14\n" +
+	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\"8\n" +
+	"\n" +
+	"ReportList\x12\x14\n" +
+	"\x05after\x18\x01 \x01(\x04R\x05after\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\"V\n" +
+	"\x0fReportListReply\x12/\n" +
+	"\areports\x18\x01 \x03(\v2\x15.muster.v1.OpenReportR\areports\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\x04R\x04next\")\n" +
+	"\tReportGet\x12\x1c\n" +
+	"\x06report\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06report\"`\n" +
+	"\rReportResolve\x12\x1e\n" +
+	"\areports\x18\x01 \x03(\x04B\x04\xa8\xb5\x18\x01R\areports\x12\x12\n" +
+	"\x04note\x18\x02 \x01(\tR\x04note\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"\x9e\x02\n" +
+	"\n" +
+	"OpenReport\x12\x14\n" +
+	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\x12\x14\n" +
+	"\x02at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\x12#\n" +
+	"\n" +
+	"expires_at\x18\x03 \x01(\x04B\x04\xa8\xb5\x18\x01R\texpiresAt\x12\x12\n" +
+	"\x04from\x18\x04 \x01(\tR\x04from\x12\x1f\n" +
+	"\vfrom_erased\x18\x05 \x01(\bR\n" +
+	"fromErased\x12\x12\n" +
+	"\x04user\x18\x06 \x01(\tR\x04user\x12\x12\n" +
+	"\x04room\x18\a \x01(\tR\x04room\x120\n" +
+	"\amessage\x18\b \x01(\v2\x16.muster.v1.RoomMessageR\amessage\x12\x16\n" +
+	"\x06reason\x18\t \x01(\tR\x06reason\x12\x18\n" +
+	"\acomment\x18\n" +
+	" \x01(\tR\acomment\"\x94\x01\n" +
 	"\x05React\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x16\n" +
@@ -16980,7 +18151,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 154)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 166)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -17075,76 +18246,88 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*JoinToken)(nil),                 // 90: muster.v1.JoinToken
 	(*RoomMute)(nil),                  // 91: muster.v1.RoomMute
 	(*RoomEnd)(nil),                   // 92: muster.v1.RoomEnd
-	(*RoomMembers)(nil),               // 93: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 94: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 95: muster.v1.RoomMember
-	(*Send)(nil),                      // 96: muster.v1.Send
-	(*SendReply)(nil),                 // 97: muster.v1.SendReply
-	(*Edit)(nil),                      // 98: muster.v1.Edit
-	(*Delete)(nil),                    // 99: muster.v1.Delete
-	(*React)(nil),                     // 100: muster.v1.React
-	(*Reacted)(nil),                   // 101: muster.v1.Reacted
-	(*Reaction)(nil),                  // 102: muster.v1.Reaction
-	(*Pin)(nil),                       // 103: muster.v1.Pin
-	(*Unpin)(nil),                     // 104: muster.v1.Unpin
-	(*Pins)(nil),                      // 105: muster.v1.Pins
-	(*PinsReply)(nil),                 // 106: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 107: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 108: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 109: muster.v1.Ticks
-	(*Append)(nil),                    // 110: muster.v1.Append
-	(*AppendReply)(nil),               // 111: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 112: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 113: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 114: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 115: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 116: muster.v1.Cast
-	(*CastPush)(nil),                  // 117: muster.v1.CastPush
-	(*History)(nil),                   // 118: muster.v1.History
-	(*Histories)(nil),                 // 119: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 120: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 121: muster.v1.RoomOffset
-	(*Read)(nil),                      // 122: muster.v1.Read
-	(*Conversations)(nil),             // 123: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 124: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 125: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 126: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 127: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 128: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 129: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 130: muster.v1.Reload
-	(*Trimmed)(nil),                   // 131: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 132: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 133: muster.v1.MemberChange
-	(*Contact)(nil),                   // 134: muster.v1.Contact
-	(*ContactReply)(nil),              // 135: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 136: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 137: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 138: muster.v1.ContactRow
-	(*Block)(nil),                     // 139: muster.v1.Block
-	(*Publish)(nil),                   // 140: muster.v1.Publish
-	(*PublishReply)(nil),              // 141: muster.v1.PublishReply
-	(*Ack)(nil),                       // 142: muster.v1.Ack
-	(*RoomAck)(nil),                   // 143: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 144: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 145: muster.v1.Device
-	(*WebpushKey)(nil),                // 146: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 147: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 148: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 149: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 150: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 151: muster.v1.Occupant
-	(*DeviceState)(nil),               // 152: muster.v1.DeviceState
-	(*Presence)(nil),                  // 153: muster.v1.Presence
-	(*Self)(nil),                      // 154: muster.v1.Self
-	(*TypingPush)(nil),                // 155: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 156: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 157: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 158: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 159: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 160: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 161: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 162: google.protobuf.FieldOptions
+	(*RoomList)(nil),                  // 93: muster.v1.RoomList
+	(*RoomListReply)(nil),             // 94: muster.v1.RoomListReply
+	(*RoomSummary)(nil),               // 95: muster.v1.RoomSummary
+	(*RoomMembers)(nil),               // 96: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 97: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 98: muster.v1.RoomMember
+	(*Send)(nil),                      // 99: muster.v1.Send
+	(*SendReply)(nil),                 // 100: muster.v1.SendReply
+	(*Edit)(nil),                      // 101: muster.v1.Edit
+	(*Delete)(nil),                    // 102: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 103: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 104: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 105: muster.v1.Report
+	(*ReportReply)(nil),               // 106: muster.v1.ReportReply
+	(*ReportList)(nil),                // 107: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 108: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 109: muster.v1.ReportGet
+	(*ReportResolve)(nil),             // 110: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 111: muster.v1.OpenReport
+	(*React)(nil),                     // 112: muster.v1.React
+	(*Reacted)(nil),                   // 113: muster.v1.Reacted
+	(*Reaction)(nil),                  // 114: muster.v1.Reaction
+	(*Pin)(nil),                       // 115: muster.v1.Pin
+	(*Unpin)(nil),                     // 116: muster.v1.Unpin
+	(*Pins)(nil),                      // 117: muster.v1.Pins
+	(*PinsReply)(nil),                 // 118: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 119: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 120: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 121: muster.v1.Ticks
+	(*Append)(nil),                    // 122: muster.v1.Append
+	(*AppendReply)(nil),               // 123: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 124: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 125: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 126: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 127: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 128: muster.v1.Cast
+	(*CastPush)(nil),                  // 129: muster.v1.CastPush
+	(*History)(nil),                   // 130: muster.v1.History
+	(*Histories)(nil),                 // 131: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 132: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 133: muster.v1.RoomOffset
+	(*Read)(nil),                      // 134: muster.v1.Read
+	(*Conversations)(nil),             // 135: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 136: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 137: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 138: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 139: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 140: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 141: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 142: muster.v1.Reload
+	(*Trimmed)(nil),                   // 143: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 144: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 145: muster.v1.MemberChange
+	(*Contact)(nil),                   // 146: muster.v1.Contact
+	(*ContactReply)(nil),              // 147: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 148: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 149: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 150: muster.v1.ContactRow
+	(*Block)(nil),                     // 151: muster.v1.Block
+	(*Publish)(nil),                   // 152: muster.v1.Publish
+	(*PublishReply)(nil),              // 153: muster.v1.PublishReply
+	(*Ack)(nil),                       // 154: muster.v1.Ack
+	(*RoomAck)(nil),                   // 155: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 156: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 157: muster.v1.Device
+	(*WebpushKey)(nil),                // 158: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 159: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 160: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 161: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 162: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 163: muster.v1.Occupant
+	(*DeviceState)(nil),               // 164: muster.v1.DeviceState
+	(*Presence)(nil),                  // 165: muster.v1.Presence
+	(*Self)(nil),                      // 166: muster.v1.Self
+	(*TypingPush)(nil),                // 167: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 168: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 169: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 170: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 171: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 172: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 173: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 174: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -17167,255 +18350,271 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	134, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	136, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	139, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	140, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	142, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	144, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	145, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	146, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	148, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	151, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	152, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	154, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	156, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	157, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
 	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	96,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
-	118, // 30: muster.v1.Command.history:type_name -> muster.v1.History
-	74,  // 31: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	82,  // 32: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	83,  // 33: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	84,  // 34: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	93,  // 35: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	122, // 36: muster.v1.Command.read:type_name -> muster.v1.Read
-	123, // 37: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	127, // 38: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
-	44,  // 39: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	92,  // 40: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	98,  // 41: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	99,  // 42: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	116, // 43: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	119, // 44: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	100, // 45: muster.v1.Command.react:type_name -> muster.v1.React
-	107, // 46: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	110, // 47: muster.v1.Command.append:type_name -> muster.v1.Append
-	113, // 48: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	91,  // 49: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	85,  // 50: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	86,  // 51: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	87,  // 52: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	88,  // 53: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	89,  // 54: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	49,  // 55: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	51,  // 56: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	52,  // 57: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	146, // 58: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	77,  // 59: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	58,  // 60: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	61,  // 61: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	62,  // 62: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	68,  // 63: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	70,  // 64: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	73,  // 65: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	65,  // 66: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	103, // 67: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	104, // 68: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	105, // 69: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	13,  // 70: muster.v1.Reply.error:type_name -> muster.v1.Error
-	16,  // 71: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	18,  // 72: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	12,  // 73: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	21,  // 74: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	23,  // 75: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	25,  // 76: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	12,  // 77: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	12,  // 78: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	12,  // 79: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	12,  // 80: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	12,  // 81: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	12,  // 82: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	12,  // 83: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	36,  // 84: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	12,  // 85: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	39,  // 86: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	135, // 87: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	137, // 88: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	12,  // 89: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	141, // 90: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	12,  // 91: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	12,  // 92: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	12,  // 93: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	161, // 94: muster.v1.Reply.push:type_name -> muster.v1.Push
-	42,  // 95: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	42,  // 96: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	97,  // 97: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	128, // 98: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	42,  // 99: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	12,  // 100: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	42,  // 101: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	42,  // 102: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	94,  // 103: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	125, // 104: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	124, // 105: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	12,  // 106: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	42,  // 107: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	12,  // 108: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	97,  // 109: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	97,  // 110: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	12,  // 111: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	120, // 112: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	101, // 113: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	108, // 114: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	111, // 115: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	114, // 116: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	12,  // 117: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	42,  // 118: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	42,  // 119: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	42,  // 120: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	42,  // 121: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	90,  // 122: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	12,  // 123: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	42,  // 124: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	12,  // 125: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	147, // 126: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	79,  // 127: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	59,  // 128: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	63,  // 129: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	12,  // 130: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	69,  // 131: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	72,  // 132: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	12,  // 133: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	66,  // 134: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	12,  // 135: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	12,  // 136: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	106, // 137: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	80,  // 138: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 139: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	35,  // 140: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	15,  // 141: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	153, // 142: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	36,  // 143: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	154, // 144: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	148, // 145: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	124, // 146: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	153, // 147: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	153, // 148: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	31,  // 149: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	31,  // 150: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	31,  // 151: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	31,  // 152: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	31,  // 153: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	31,  // 154: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	31,  // 155: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	33,  // 156: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	31,  // 157: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	151, // 158: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	13,  // 159: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	151, // 160: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	45,  // 161: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	43,  // 162: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	48,  // 163: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	45,  // 164: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	43,  // 165: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	53,  // 166: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	56,  // 167: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	45,  // 168: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	43,  // 169: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	46,  // 170: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	47,  // 171: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	50,  // 172: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	48,  // 173: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	54,  // 174: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	55,  // 175: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	57,  // 176: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	60,  // 177: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	63,  // 178: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	63,  // 179: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	64,  // 180: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	81,  // 181: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	64,  // 182: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	63,  // 183: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	67,  // 184: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	71,  // 185: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 186: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	75,  // 187: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	77,  // 188: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	78,  // 189: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	76,  // 190: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 191: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 192: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	78,  // 193: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	80,  // 194: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	81,  // 195: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	95,  // 196: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	102, // 197: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	129, // 198: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	115, // 199: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	96,  // 200: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	121, // 201: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	128, // 202: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	125, // 203: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	129, // 204: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	126, // 205: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	109, // 206: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	129, // 207: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 208: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	109, // 209: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	133, // 210: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	132, // 211: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	102, // 212: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	101, // 213: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 214: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	130, // 215: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	45,  // 216: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 217: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 218: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	138, // 219: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	138, // 220: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	143, // 221: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	150, // 222: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	149, // 223: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 224: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 225: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 226: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 227: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 228: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	152, // 229: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 230: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	153, // 231: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 232: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 233: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	151, // 234: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	151, // 235: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	157, // 236: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 237: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	153, // 238: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	154, // 239: muster.v1.Push.self:type_name -> muster.v1.Self
-	155, // 240: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	156, // 241: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	158, // 242: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	159, // 243: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	160, // 244: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	148, // 245: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	138, // 246: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	129, // 247: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	125, // 248: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	117, // 249: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	109, // 250: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	101, // 251: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	112, // 252: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	79,  // 253: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	63,  // 254: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	131, // 255: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	162, // 256: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	162, // 257: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	162, // 258: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	162, // 259: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	162, // 260: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	162, // 261: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 262: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 263: muster.v1.http:type_name -> muster.v1.Route
-	264, // [264:264] is the sub-list for method output_type
-	264, // [264:264] is the sub-list for method input_type
-	262, // [262:264] is the sub-list for extension type_name
-	256, // [256:262] is the sub-list for extension extendee
-	0,   // [0:256] is the sub-list for field type_name
+	99,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
+	130, // 30: muster.v1.Command.history:type_name -> muster.v1.History
+	93,  // 31: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
+	103, // 32: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	105, // 33: muster.v1.Command.report:type_name -> muster.v1.Report
+	107, // 34: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	109, // 35: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	110, // 36: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	74,  // 37: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	82,  // 38: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	83,  // 39: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	84,  // 40: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	96,  // 41: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	134, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
+	135, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	139, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	44,  // 45: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
+	92,  // 46: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	101, // 47: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	102, // 48: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	128, // 49: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	131, // 50: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	112, // 51: muster.v1.Command.react:type_name -> muster.v1.React
+	119, // 52: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	122, // 53: muster.v1.Command.append:type_name -> muster.v1.Append
+	125, // 54: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	91,  // 55: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	85,  // 56: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	86,  // 57: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	87,  // 58: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	88,  // 59: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	89,  // 60: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	49,  // 61: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	51,  // 62: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	52,  // 63: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	158, // 64: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	77,  // 65: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	58,  // 66: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	61,  // 67: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	62,  // 68: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	68,  // 69: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	70,  // 70: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	73,  // 71: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	65,  // 72: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	115, // 73: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	116, // 74: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	117, // 75: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	13,  // 76: muster.v1.Reply.error:type_name -> muster.v1.Error
+	16,  // 77: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	18,  // 78: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	12,  // 79: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	21,  // 80: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	23,  // 81: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	25,  // 82: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	12,  // 83: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	12,  // 84: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	12,  // 85: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	12,  // 86: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	12,  // 87: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	12,  // 88: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	12,  // 89: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	36,  // 90: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	12,  // 91: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	39,  // 92: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	147, // 93: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	149, // 94: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	12,  // 95: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	153, // 96: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	12,  // 97: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	12,  // 98: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	12,  // 99: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	173, // 100: muster.v1.Reply.push:type_name -> muster.v1.Push
+	42,  // 101: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	42,  // 102: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	100, // 103: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	140, // 104: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	42,  // 105: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	12,  // 106: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	42,  // 107: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	42,  // 108: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	97,  // 109: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	94,  // 110: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	104, // 111: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	106, // 112: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	108, // 113: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	111, // 114: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	12,  // 115: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	137, // 116: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	136, // 117: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	12,  // 118: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	42,  // 119: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	12,  // 120: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	100, // 121: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	100, // 122: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	12,  // 123: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	132, // 124: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	113, // 125: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	120, // 126: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	123, // 127: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	126, // 128: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	12,  // 129: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	42,  // 130: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	42,  // 131: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	42,  // 132: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	42,  // 133: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	90,  // 134: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	12,  // 135: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	42,  // 136: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	12,  // 137: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	159, // 138: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	79,  // 139: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	59,  // 140: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	63,  // 141: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	12,  // 142: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	69,  // 143: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	72,  // 144: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	12,  // 145: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	66,  // 146: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	12,  // 147: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	12,  // 148: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	118, // 149: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	80,  // 150: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 151: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	35,  // 152: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	15,  // 153: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	165, // 154: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	36,  // 155: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	166, // 156: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	160, // 157: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	136, // 158: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	165, // 159: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	165, // 160: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	31,  // 161: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	31,  // 162: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	31,  // 163: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	31,  // 164: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	31,  // 165: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	31,  // 166: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	31,  // 167: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	33,  // 168: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	31,  // 169: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	163, // 170: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	13,  // 171: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	163, // 172: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	45,  // 173: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	43,  // 174: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	48,  // 175: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	45,  // 176: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	43,  // 177: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	53,  // 178: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	56,  // 179: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	45,  // 180: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	43,  // 181: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	46,  // 182: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	47,  // 183: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	50,  // 184: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	48,  // 185: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	54,  // 186: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	55,  // 187: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	57,  // 188: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	60,  // 189: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	63,  // 190: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	63,  // 191: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	64,  // 192: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	81,  // 193: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	64,  // 194: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	63,  // 195: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	67,  // 196: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	71,  // 197: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 198: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	75,  // 199: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	77,  // 200: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	78,  // 201: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	76,  // 202: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 203: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 204: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	78,  // 205: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	80,  // 206: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	81,  // 207: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	95,  // 208: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	45,  // 209: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	98,  // 210: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	111, // 211: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	141, // 212: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	114, // 213: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	141, // 214: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	127, // 215: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	99,  // 216: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	133, // 217: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	140, // 218: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	137, // 219: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	141, // 220: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	138, // 221: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	121, // 222: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	141, // 223: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 224: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	121, // 225: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	145, // 226: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	144, // 227: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	114, // 228: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	113, // 229: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 230: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	142, // 231: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	45,  // 232: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 233: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 234: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	150, // 235: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	150, // 236: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	155, // 237: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	162, // 238: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	161, // 239: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 240: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 241: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 242: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 243: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 244: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	164, // 245: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 246: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	165, // 247: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 248: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 249: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	163, // 250: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	163, // 251: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	169, // 252: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 253: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	165, // 254: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	166, // 255: muster.v1.Push.self:type_name -> muster.v1.Self
+	167, // 256: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	168, // 257: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	170, // 258: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	171, // 259: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	172, // 260: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	160, // 261: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	150, // 262: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	141, // 263: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	137, // 264: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	129, // 265: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	121, // 266: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	113, // 267: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	124, // 268: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	79,  // 269: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	63,  // 270: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	143, // 271: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	174, // 272: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	174, // 273: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	174, // 274: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	174, // 275: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	174, // 276: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	174, // 277: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 278: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 279: muster.v1.http:type_name -> muster.v1.Route
+	280, // [280:280] is the sub-list for method output_type
+	280, // [280:280] is the sub-list for method input_type
+	278, // [278:280] is the sub-list for extension type_name
+	272, // [272:278] is the sub-list for extension extendee
+	0,   // [0:272] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -17452,6 +18651,12 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_RoomGet)(nil),
 		(*Command_Send)(nil),
 		(*Command_History)(nil),
+		(*Command_RoomList)(nil),
+		(*Command_DeleteAll)(nil),
+		(*Command_Report)(nil),
+		(*Command_ReportList)(nil),
+		(*Command_ReportGet)(nil),
+		(*Command_ReportResolve)(nil),
 		(*Command_RoomJoin)(nil),
 		(*Command_RoomQuit)(nil),
 		(*Command_RoomAdd)(nil),
@@ -17527,6 +18732,12 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_RoomAdd)(nil),
 		(*Reply_RoomRemove)(nil),
 		(*Reply_RoomMembers)(nil),
+		(*Reply_RoomList)(nil),
+		(*Reply_DeleteAll)(nil),
+		(*Reply_Report)(nil),
+		(*Reply_ReportList)(nil),
+		(*Reply_ReportGet)(nil),
+		(*Reply_ReportResolve)(nil),
 		(*Reply_Read)(nil),
 		(*Reply_Conversations)(nil),
 		(*Reply_Conversation)(nil),
@@ -17570,15 +18781,15 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[38].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[58].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[80].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[110].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[119].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[122].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[131].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   154,
+			NumMessages:   166,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/oklog/ulid/v2"
@@ -48,10 +49,27 @@ type Action struct {
 	By      string `json:"by" doc:"Who made the request: the name of an API key, pusher for the Pusher API, or the user ID of a game server."`
 	Client  string `json:"client" doc:"The address that the request came from."`
 	Node    string `json:"node" doc:"The node that handled the request."`
-	What    string `json:"what" doc:"The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room or end-room."`
-	Target  string `json:"target" doc:"The node, user or room that was acted on."`
+	What    string `json:"what" doc:"The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room, end-room, delete-all or resolve-reports."`
+	Target  string `json:"target" doc:"The node, user, room or reports that were acted on."`
 	Detail  string `json:"detail,omitempty" doc:"Human-readable details, for example which session was ended."`
 	Outcome string `json:"outcome" doc:"OK, or the name of the error. After NOT_READY or MOVING, the action may still have taken effect."`
+}
+
+// OfCommand returns the entry for a moderation command that the backend sends, as a user unless that is empty. logged
+// is false for all other commands.
+func OfCommand(user string, c *wire.Command) (_ Action, logged bool) {
+	switch m := c.Method.(type) {
+	case *wire.Command_DeleteAll:
+		action := Action{What: "delete-all", Target: m.DeleteAll.Author, Detail: "in " + m.DeleteAll.Room}
+		if user != "" {
+			action.Detail += " as " + user
+		}
+		return action, true
+	case *wire.Command_ReportResolve:
+		ids := strings.Trim(fmt.Sprint(m.ReportResolve.Reports), "[]")
+		return Action{What: "resolve-reports", Target: ids, Detail: m.ReportResolve.Note}, true
+	}
+	return Action{}, false
 }
 
 // ActionPage is a part of a log.

@@ -41,8 +41,8 @@ func (a *API) actions() {
 	handle(a, huma.Operation{
 		OperationID: "actions", Method: http.MethodGet, Path: "/v1/actions", Tags: tags,
 		Summary: "List an app's action log",
-		Description: "The action log is an audit trail. It records who ended sessions, revoked tokens, and closed or " +
-			"ended rooms and lobbies.",
+		Description: "The action log is an audit trail. It records who ended sessions, revoked tokens, closed or " +
+			"ended rooms and lobbies, deleted all messages of a user, and resolved reports.",
 	}, func(ctx context.Context, in *actionsRequest) (actions.ActionPage, error) {
 		return a.readActions(ctx, appOf(ctx), in)
 	})

@@ -6,6 +6,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/actions"
+	"muster/edge/listing"
 	"muster/edge/lobby"
 	"muster/edge/request"
 	"muster/edge/request/runner"
@@ -42,10 +44,17 @@ func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) *ht
 	x.Transport, x.Command = x, c
 	switch x.err = a.check(ctx, &from, c); {
 	case x.err != nil:
+		return x
+	case c.GetRoomList() != nil:
+		page, err := listing.Rooms(a.directory(ctx), from, c.GetRoomList())
+		x.Finish(&wire.Reply{Body: &wire.Reply_RoomList{RoomList: page}}, err)
 	case lobby.Handles(c):
 		(&lobby.Join{Run: &x.Run, From: from, Directory: a.directory(ctx)}).Start()
 	default:
 		x.Start(from, nil)
+	}
+	if action, logged := actions.OfCommand(from.User, c); logged {
+		x.err = a.Recorded(ctx, action, x.err)
 	}
 	return x
 }

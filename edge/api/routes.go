@@ -135,6 +135,100 @@ func (a *API) addCommandRoutes() {
 	}, a.history)
 
 	handle(a, huma.Operation{
+		OperationID: "list-rooms", Method: "GET", Path: "/v1/rooms", Tags: []string{"persistent rooms"},
+		Summary:     "List persistent rooms",
+		Description: "Returns all rooms of the app, sorted by ID, or those of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be short or empty, so continue until next is absent.",
+	}, func(ctx context.Context, in *struct {
+		AsUser
+		Kind    string `query:"kind" doc:"Return only the rooms of this kind. Required, unless your backend lists rooms for itself."`
+		Prefix  string `query:"prefix" doc:"Return only the rooms whose ID starts with this text, for example team:sales."`
+		Member  string `query:"member" doc:"Return only the rooms that this user is a member of. Only your backend can set this."`
+		Creator string `query:"creator" doc:"Return only the rooms that this user created. Only your backend can set this."`
+		After   string `query:"after" doc:"The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next."`
+		Limit   uint32 `query:"limit" doc:"The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend."`
+	}) (reply[wire.RoomListReply, *wire.RoomListReply], error) {
+		m := new(wire.RoomList)
+		m.Kind = in.Kind
+		m.Prefix = in.Prefix
+		m.Member = in.Member
+		m.Creator = in.Creator
+		m.After = in.After
+		m.Limit = in.Limit
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomList{RoomList: m}})
+		return reply[wire.RoomListReply, *wire.RoomListReply]{r.GetRoomList()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "delete-all", Method: "POST", Path: "/v1/rooms/{room}/messages/delete", Tags: []string{"persistent rooms"},
+		Summary:     "Delete all messages of a user in a room",
+		Description: "If the response has pending, the deletion continues in the background. Repeat the request to find out when it has finished.",
+		RequestBody: commandBody(new(wire.DeleteAll), "room", "user"),
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		Body command[wire.DeleteAll, *wire.DeleteAll]
+	}) (reply[wire.DeleteAllReply, *wire.DeleteAllReply], error) {
+		m := in.Body.message()
+		m.Room = in.Room
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_DeleteAll{DeleteAll: m}})
+		return reply[wire.DeleteAllReply, *wire.DeleteAllReply]{r.GetDeleteAll()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "report", Method: "POST", Path: "/v1/reports", Tags: []string{"moderation"},
+		Summary:     "Report a message or a user",
+		Description: "The query parameter user names the reporter. Without it, the report comes from your backend.",
+		RequestBody: commandBody(new(wire.Report)),
+	}, func(ctx context.Context, in *struct {
+		AsUser
+		Body command[wire.Report, *wire.Report]
+	}) (reply[wire.ReportReply, *wire.ReportReply], error) {
+		m := in.Body.message()
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Report{Report: m}})
+		return reply[wire.ReportReply, *wire.ReportReply]{r.GetReport()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "list-reports", Method: "GET", Path: "/v1/reports", Tags: []string{"moderation"},
+		Summary:     "List open reports",
+		Description: "Returns the app's review queue, oldest report first.",
+	}, func(ctx context.Context, in *struct {
+		After uint64 `query:"after" doc:"The pagination cursor: return the reports with a greater ID. Pass the previous page's next."`
+		Limit uint32 `query:"limit" doc:"The maximum number of reports to return. At most 100; defaults to 50."`
+	}) (reply[wire.ReportListReply, *wire.ReportListReply], error) {
+		m := new(wire.ReportList)
+		m.After = in.After
+		m.Limit = in.Limit
+		r, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_ReportList{ReportList: m}})
+		return reply[wire.ReportListReply, *wire.ReportListReply]{r.GetReportList()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "get-report", Method: "GET", Path: "/v1/reports/{report}", Tags: []string{"moderation"},
+		Summary:     "Get an open report",
+		Description: "",
+	}, func(ctx context.Context, in *struct {
+		Report uint64 `path:"report" doc:"The report ID."`
+	}) (reply[wire.OpenReport, *wire.OpenReport], error) {
+		m := new(wire.ReportGet)
+		m.Report = in.Report
+		r, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_ReportGet{ReportGet: m}})
+		return reply[wire.OpenReport, *wire.OpenReport]{r.GetReportGet()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "resolve-reports", Method: "POST", Path: "/v1/resolutions", Tags: []string{"moderation"},
+		Summary:     "Resolve reports",
+		Description: "Deletes the reports with their copies of messages. It does nothing to the messages or their authors.",
+		RequestBody: commandBody(new(wire.ReportResolve)),
+	}, func(ctx context.Context, in *struct {
+		Body command[wire.ReportResolve, *wire.ReportResolve]
+	}) (empty, error) {
+		m := in.Body.message()
+		_, err := a.sendCommand(ctx, "", &wire.Command{Method: &wire.Command_ReportResolve{ReportResolve: m}})
+		return empty{}, err
+	})
+
+	handle(a, huma.Operation{
 		OperationID: "join-room", Method: "POST", Path: "/v1/rooms/{room}/join", Tags: []string{"persistent rooms"},
 		Summary:     "Join a room as a user",
 		Description: "The room's log records that the user joined, not that they were added.",

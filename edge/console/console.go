@@ -8,6 +8,7 @@
 //	cluster.tsx, nodes.tsx            the first page: nodes and shards
 //	rates.ts, charts.tsx              from counters to curves
 //	find.tsx, user.tsx, room.tsx      users, rooms and lobbies
+//	rooms.tsx, reports.tsx            lists of rooms and conversations; the review queue
 //	pools.tsx                         matchmaking queues
 //	actions.tsx, confirm.tsx          the action log; the question before each action
 //	parts.tsx, words.ts               tables, times and numbers

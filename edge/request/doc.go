@@ -12,6 +12,7 @@
 //	contacts.go                                contacts and blocks
 //	publish.go, outbox.go, webpush.go          the outbox and push notifications
 //	rooms.go, messages.go, conversations.go    persistent rooms
+//	moderation.go                              reports and bulk deletion
 //	seats.go, lifecycle.go                     a lobby's seats; its timers, owner, ready check and game server
 //	finding.go, match.go                       lobby lists and ways to join; parties and matchmaking
 //	sessionless.go, restricted.go              clients without a session; tokens that are restricted to some rooms

@@ -8,12 +8,15 @@ import (
 )
 
 // Prerequisites returns the queries that other shards must answer before a command goes to its owner: whether users
-// consent to becoming members, who is in a party, and who may see the caller's receipts. The edge node asks, so that
-// the room never waits, and users who are admitted together share one entry of its log.
+// consent to becoming members, who is in a party, who may see the caller's receipts, and what a reported message says.
+// The edge node asks, so that the owner never waits, and users who are admitted together share one entry of the log.
 func Prerequisites(from Caller, c *wire.Command) (asks []*link.Up) {
 	if (c.GetRead().GetOffset() != 0 || c.GetAck() != nil) && from.User != "" {
 		ask := &link.Ask{App: from.App, What: &link.Ask_Viewers{Viewers: from.User}}
 		return []*link.Up{{Shard: link.ShardOf(from.App, link.KindUser, from.User), Body: &link.Up_Ask{Ask: ask}}}
+	}
+	if m := c.GetReport(); m != nil {
+		return askReportedRoom(from, m)
 	}
 	if asks = askParty(from, c); from.Backend {
 		return asks
@@ -47,7 +50,11 @@ func Prerequisites(from Caller, c *wire.Command) (asks []*link.Up) {
 }
 
 // AddPrerequisite adds the answer to one of those queries to the command's message.
-func AddPrerequisite(act *link.Act, a *link.Answer) {
+func AddPrerequisite(act *link.Act, d *link.Down) {
+	if entries := d.GetActed().GetReply().GetHistory().GetMessages(); len(entries) > 0 {
+		act.Reported = entries[0]
+	}
+	a := d.GetAnswer()
 	act.Unwilling = append(act.Unwilling, a.GetUnwilling()...)
 	act.Friends = append(act.Friends, a.GetFriends()...)
 	act.Party = append(act.Party, a.GetParty()...)

@@ -62,6 +62,10 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 		return !slices.ContainsFunc(m.Ack.Rooms, func(at *wire.RoomAck) bool { return !o.Has(at.Room) })
 	case *wire.Command_LobbyList:
 		return m.LobbyList.End || o.hasKind(m.LobbyList.Kind)
+	case *wire.Command_RoomList:
+		return o.hasKind(m.RoomList.Kind)
+	case *wire.Command_Report:
+		return o.Has(wire.ReportedRoom(from.User, m.Report))
 	case *wire.Command_RoomJoin:
 		return o.mayFind(m.RoomJoin)
 	case *wire.Command_Histories:

@@ -265,6 +265,34 @@ func checkMemberList(from Caller, name string, m interface {
 	return from.users(name+".users", m.GetUsers())
 }
 
+func checkRoomList(from Caller, m *wire.RoomList) *Fault {
+	limit := uint32(wire.MaxBackendRoomPage)
+	if from.User != "" {
+		limit = wire.MaxRoomPage
+	}
+	optionalUser := func(user, field string) *Fault {
+		if user == "" {
+			return nil
+		}
+		return User(user, from.AnyUser).In("room.list." + field)
+	}
+	switch {
+	case from.User != "" && m.Member+m.Creator != "":
+		return Denied("room.list: only the backend, acting as itself, can list rooms by member or creator")
+	case (m.Kind != "" || from.User != "") && (!wire.ValidID(m.Kind) || len(m.Kind) > wire.MaxRoomKind):
+		return Bad("room.list.kind: " + wantKind)
+	case len(m.Prefix) > wire.MaxID:
+		return Bad("room.list.prefix: must be at most %d bytes", wire.MaxID)
+	case m.Kind != "" && m.Prefix != "" && !strings.HasPrefix(m.Prefix, m.Kind+":"):
+		return Bad("room.list.prefix: must start with the kind and a colon")
+	case len(m.After) > wire.MaxID:
+		return Bad("room.list.after: must be the value of next in the previous page")
+	case m.Limit > limit:
+		return Over("room.list.limit: must be at most %d", limit)
+	}
+	return cmp.Or(optionalUser(m.Member, "member"), optionalUser(m.Creator, "creator"))
+}
+
 func checkRoomMembers(_ Caller, m *wire.RoomMembers) *Fault {
 	if m.Limit > wire.MaxMembersPage {
 		return Over("room.members.limit: must be at most %d", wire.MaxMembersPage)

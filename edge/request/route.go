@@ -133,6 +133,8 @@ func (l *Command) address(from Caller, c *wire.Command) (room, clientID string) 
 	switch l.Spec.Owner {
 	case wire.CommandSpec_QUEUE:
 		room = m.(interface{ GetPool() string }).GetPool()
+	case wire.CommandSpec_REPORTS:
+		room = reviewQueue
 	case wire.CommandSpec_ROOM:
 		if create := c.GetRoomCreate(); create != nil {
 			return createdRoom(from, create)

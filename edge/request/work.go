@@ -1,6 +1,8 @@
 package request
 
 import (
+	"cmp"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -35,6 +37,8 @@ func Work(c *wire.Command) int {
 		return link.WorkPerTransfer * len(m.LobbyInvite.Users)
 	case *wire.Command_LobbyReserve:
 		return link.WorkPerRoom * len(m.LobbyReserve.Users)
+	case *wire.Command_RoomList:
+		return link.WorkPerRoom * (link.Shards + 2*int(cmp.Or(m.RoomList.Limit, wire.DefaultRoomPage)))
 	case *wire.Command_RoomSet:
 		return documentWork(m.RoomSet.Document)
 	case *wire.Command_LobbyList:

@@ -5,6 +5,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/conn"
+	"muster/edge/listing"
 	"muster/edge/request"
 )
 
@@ -79,6 +80,7 @@ func (sv *Service) commandTable() map[string]commandHandler {
 		"room.enter":    sv.rooms.EnterCommand,
 		"room.leave":    sv.leaveCommand,
 		"room.window":   sv.rooms.WindowCommand,
+		"room.list":     sv.roomListCommand,
 		"typing":        sv.chat.TypingCommand,
 		"conversations": sv.chat.ConversationsCommand,
 		"histories":     sv.historiesCommand,
@@ -166,6 +168,21 @@ func (sv *Service) leaveCommand(s *conn.Socket, c *wire.Command) *request.Fault 
 
 func (sv *Service) historiesCommand(s *conn.Socket, c *wire.Command) *request.Fault {
 	sv.newSocketCommand(s, c).ReadHistories(sv.caller(s))
+	return nil
+}
+
+func (sv *Service) roomListCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	holdBehind(s, c)
+	from := sv.caller(s)
+	go func() {
+		page, err := listing.Rooms(chargedDirectory(s, sv.all.features.Directory), from, c.GetRoomList())
+		if err != nil {
+			s.Reject(c.Id, err)
+		} else {
+			s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_RoomList{RoomList: page}})
+		}
+		sv.hub.Send(func() { sv.releaseHeld(s, 1) })
+	}()
 	return nil
 }
 

@@ -46,7 +46,7 @@ func startCluster(t *testing.T) *cluster {
 	flags := []string{
 		"--room-defaults", strings.Join(defaults, ","), "--pools", "duel:matcher=outside", "--launch-hook", hook.URL,
 		"--room-events", "*", "--webpush-subject", "mailto:ops@example.com", "--user-rate", "100000",
-		"--ping", "4m", "--pong", "1m",
+		"--ping", "4m", "--pong", "1m", "--listed-rooms", "*",
 	}
 	processes := testkit.NewCluster(t)
 	c.nodes = [2]*testkit.Member{

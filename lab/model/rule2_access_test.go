@@ -10,7 +10,7 @@ import (
 // minimumRank is the role that a client needs for a command in a room that is not direct.
 var minimumRank = map[string]int{
 	"room.add": moderator, "room.remove": moderator, "room.mute": moderator, "room.set": moderator,
-	"pin": moderator, "unpin": moderator, "lobby.reserve": moderator,
+	"pin": moderator, "unpin": moderator, "lobby.reserve": moderator, "delete_all": moderator,
 	"room.end": owner, "lobby.start": owner, "lobby.owner": owner,
 	"lobby.invite": member, "lobby.seat": member, "lobby.ready": member, "lobby.token": member, "pins": member,
 }

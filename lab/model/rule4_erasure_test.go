@@ -52,6 +52,9 @@ func (r *run) erase(u *user, withMessages bool) {
 			}
 			return text
 		})
+		r.eventually("erasure/reports", func() string {
+			return when(strings.Contains(encode(r.openReports()), u.id), "a report names "+u.id)
+		})
 		for _, other := range r.users {
 			r.awaitErased("erasure/outbox", u, func() string { return r.readOutbox(other) })
 		}

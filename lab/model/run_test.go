@@ -249,7 +249,7 @@ func (r *run) targetRoom(q request) *room {
 	if q.copyOf != nil {
 		return q.copyOf.room
 	}
-	if q.args.has("room") || !hasField(q.method, "room") {
+	if q.args.has("room") || !hasField(q.method, "room") || q.method == "report" && !q.args.has("offset") {
 		return r.roomByID(q.args.str("room"))
 	}
 	return r.directRoom(q.user, r.userByID(q.args.str("user")))

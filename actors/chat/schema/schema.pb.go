@@ -113,6 +113,8 @@ type Head struct {
 	NextRound      *Round                 `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                 // the planned push round
 	Round          *Round                 `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                          // the push round in progress
 	RoundAt        int64                  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                      // when the last push round began
+	Deletions      []*Deletion            `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`                                 // the unfinished work of delete_all, in the order of its next steps
+	DeletionAt     int64                  `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"`            // when that continues
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -399,39 +401,56 @@ func (x *Head) GetRoundAt() int64 {
 	return 0
 }
 
+func (x *Head) GetDeletions() []*Deletion {
+	if x != nil {
+		return x.Deletions
+	}
+	return nil
+}
+
+func (x *Head) GetDeletionAt() int64 {
+	if x != nil {
+		return x.DeletionAt
+	}
+	return 0
+}
+
 // Member is a user whom the room names: a current or former member, an author, or a banned user.
 type Member struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Role          uint32                 `protobuf:"varint,1,opt,name=role,proto3" json:"role,omitempty"`      // 0 if the user is not a member
-	Since         uint64                 `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`    // the entry that made the user a member
-	Number        uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"` // replaces the user ID in rows that an erasure does not visit; 0 until it is needed
-	BannedUntil   int64                  `protobuf:"varint,7,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
-	MutedUntil    int64                  `protobuf:"varint,16,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
-	BanFinal      bool                   `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`          // only the backend can change banned_until before that time
-	MuteFinal     bool                   `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"`       // only the backend can change muted_until before that time
-	Asking        bool                   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                              // the user has asked to join
-	Creator       bool                   `protobuf:"varint,40,opt,name=creator,proto3" json:"creator,omitempty"`                            // the room counts towards this user's quota of created rooms
-	Named         uint32                 `protobuf:"varint,41,opt,name=named,proto3" json:"named,omitempty"`                                // how many users the room has a row for because of this user's commands
-	Attributes    string                 `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                       // in a lobby: the attributes in the user's token, for a party's ticket
-	LastEntry     uint64                 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`        // the user's last entry, which starts the chain of Entry.previous
-	LastNamed     uint64                 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`       // the last entry about the user, which starts the chain of Entry.previous_named
-	EraseFrom     uint64                 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`       // during the user's erasure: the next entry to search for mentions and reactions
-	Entries       uint64                 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                            // the number of entries that the user has written
-	Skip          uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                  // the value of Entry.skip for the user's next entry
-	Sent          uint64                 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`                                   // the number of messages that the user has sent
-	SentAt        int64                  `protobuf:"varint,5,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`                 // when the user sent the last one
-	NewestId      []byte                 `protobuf:"bytes,20,opt,name=newest_id,json=newestId,proto3" json:"newest_id,omitempty"`           // the user's greatest client ID; a greater one needs no lookup
-	Read          uint64                 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`                                   // the read position
-	ReadCount     uint64                 `protobuf:"varint,9,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`        // the number of messages up to the read position
-	ReadSent      uint64                 `protobuf:"varint,10,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`          // how many of those the user sent
-	Mentions      []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`                   // the latest messages after the read position that mention the user
-	Notified      uint64                 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`                          // the last message that the user's notifier knows to be unread
-	Peer          string                 `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`                                   // in a direct room: the other user
-	Blocks        bool                   `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`                              // this user has blocked the peer
-	BlocksKnown   bool                   `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"` // the user's conversation list has reported blocks
-	Unlisted      bool                   `protobuf:"varint,70,opt,name=unlisted,proto3" json:"unlisted,omitempty"`                          // the peer opened the room while blocked, so it is not in this user's list
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Role           uint32                 `protobuf:"varint,1,opt,name=role,proto3" json:"role,omitempty"`      // 0 if the user is not a member
+	Since          uint64                 `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`    // the entry that made the user a member
+	Number         uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"` // replaces the user ID in rows that an erasure does not visit; 0 until it is needed
+	BannedUntil    int64                  `protobuf:"varint,7,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
+	MutedUntil     int64                  `protobuf:"varint,16,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	BanFinal       bool                   `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`                    // only the backend can change banned_until before that time
+	MuteFinal      bool                   `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"`                 // only the backend can change muted_until before that time
+	Asking         bool                   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                                        // the user has asked to join
+	Founder        bool                   `protobuf:"varint,175,opt,name=founder,proto3" json:"founder,omitempty"`                                     // the user created the room, or the backend did for them
+	Creator        bool                   `protobuf:"varint,40,opt,name=creator,proto3" json:"creator,omitempty"`                                      // the room counts towards this user's quota of created rooms
+	Named          uint32                 `protobuf:"varint,41,opt,name=named,proto3" json:"named,omitempty"`                                          // how many users the room has a row for because of this user's commands
+	Attributes     string                 `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                 // in a lobby: the attributes in the user's token, for a party's ticket
+	LastEntry      uint64                 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`                  // the user's last entry, which starts the chain of Entry.previous
+	LastNamed      uint64                 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`                 // the last entry about the user, which starts the chain of Entry.previous_named
+	EraseFrom      uint64                 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`                 // during the user's erasure: the next entry to search for mentions and reactions
+	Entries        uint64                 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                                      // the number of entries that the user has written
+	Skip           uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                            // the value of Entry.skip for the user's next entry
+	DeletedFrom    uint64                 `protobuf:"varint,176,opt,name=deleted_from,json=deletedFrom,proto3" json:"deleted_from,omitempty"`          // delete_all has covered the user's messages from this offset
+	DeletedThrough uint64                 `protobuf:"varint,177,opt,name=deleted_through,json=deletedThrough,proto3" json:"deleted_through,omitempty"` // through this one
+	Sent           uint64                 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`                                             // the number of messages that the user has sent
+	SentAt         int64                  `protobuf:"varint,5,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`                           // when the user sent the last one
+	NewestId       []byte                 `protobuf:"bytes,20,opt,name=newest_id,json=newestId,proto3" json:"newest_id,omitempty"`                     // the user's greatest client ID; a greater one needs no lookup
+	Read           uint64                 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`                                             // the read position
+	ReadCount      uint64                 `protobuf:"varint,9,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`                  // the number of messages up to the read position
+	ReadSent       uint64                 `protobuf:"varint,10,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`                    // how many of those the user sent
+	Mentions       []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`                             // the latest messages after the read position that mention the user
+	Notified       uint64                 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`                                    // the last message that the user's notifier knows to be unread
+	Peer           string                 `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`                                             // in a direct room: the other user
+	Blocks         bool                   `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`                                        // this user has blocked the peer
+	BlocksKnown    bool                   `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"`           // the user's conversation list has reported blocks
+	Unlisted       bool                   `protobuf:"varint,70,opt,name=unlisted,proto3" json:"unlisted,omitempty"`                                    // the peer opened the room while blocked, so it is not in this user's list
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Member) Reset() {
@@ -520,6 +539,13 @@ func (x *Member) GetAsking() bool {
 	return false
 }
 
+func (x *Member) GetFounder() bool {
+	if x != nil {
+		return x.Founder
+	}
+	return false
+}
+
 func (x *Member) GetCreator() bool {
 	if x != nil {
 		return x.Creator
@@ -572,6 +598,20 @@ func (x *Member) GetEntries() uint64 {
 func (x *Member) GetSkip() uint64 {
 	if x != nil {
 		return x.Skip
+	}
+	return 0
+}
+
+func (x *Member) GetDeletedFrom() uint64 {
+	if x != nil {
+		return x.DeletedFrom
+	}
+	return 0
+}
+
+func (x *Member) GetDeletedThrough() uint64 {
+	if x != nil {
+		return x.DeletedThrough
 	}
 	return 0
 }
@@ -1086,6 +1126,67 @@ func (x *ReactionKeys) GetKeys() []string {
 	return nil
 }
 
+// Deletion walks the chain of one author's entries backward and deletes their messages.
+type Deletion struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Author        uint32                 `protobuf:"varint,1,opt,name=author,proto3" json:"author,omitempty"` // Member.number
+	Next          uint64                 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`     // the next entry to visit
+	Floor         uint64                 `protobuf:"varint,3,opt,name=floor,proto3" json:"floor,omitempty"`   // the lowest offset to visit
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Deletion) Reset() {
+	*x = Deletion{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Deletion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Deletion) ProtoMessage() {}
+
+func (x *Deletion) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
+func (*Deletion) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Deletion) GetAuthor() uint32 {
+	if x != nil {
+		return x.Author
+	}
+	return 0
+}
+
+func (x *Deletion) GetNext() uint64 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
+func (x *Deletion) GetFloor() uint64 {
+	if x != nil {
+		return x.Floor
+	}
+	return 0
+}
+
 // Pin is a pinned message.
 type Pin struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1097,7 +1198,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1109,7 +1210,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1122,7 +1223,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Pin) GetOffset() uint64 {
@@ -1151,7 +1252,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1163,7 +1264,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1176,7 +1277,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Stream) GetOffset() uint64 {
@@ -1211,7 +1312,7 @@ type StreamTail struct {
 
 func (x *StreamTail) Reset() {
 	*x = StreamTail{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1223,7 +1324,7 @@ func (x *StreamTail) String() string {
 func (*StreamTail) ProtoMessage() {}
 
 func (x *StreamTail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1236,7 +1337,7 @@ func (x *StreamTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamTail.ProtoReflect.Descriptor instead.
 func (*StreamTail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *StreamTail) GetText() string {
@@ -1266,7 +1367,7 @@ type Round struct {
 
 func (x *Round) Reset() {
 	*x = Round{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1278,7 +1379,7 @@ func (x *Round) String() string {
 func (*Round) ProtoMessage() {}
 
 func (x *Round) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1291,7 +1392,7 @@ func (x *Round) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Round.ProtoReflect.Descriptor instead.
 func (*Round) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{10}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Round) GetAt() int64 {
@@ -1347,7 +1448,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1359,7 +1460,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1372,7 +1473,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{11}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -1521,7 +1622,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1533,7 +1634,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1546,7 +1647,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{12}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Scheduled) GetMessage() *wire.ScheduledMessage {
@@ -1567,7 +1668,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xda\b\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xb2\t\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -1611,7 +1712,10 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\"\xfa\x05\n" +
+	"\bround_at\x18  \x01(\x03R\aroundAt\x124\n" +
+	"\tdeletions\x18\xaf\x01 \x03(\v2\x15.muster.chat.DeletionR\tdeletions\x12 \n" +
+	"\vdeletion_at\x18\xb0\x01 \x01(\x03R\n" +
+	"deletionAt\"\xe3\x06\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
@@ -1622,7 +1726,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\tban_final\x18- \x01(\bR\bbanFinal\x12\x1d\n" +
 	"\n" +
 	"mute_final\x18. \x01(\bR\tmuteFinal\x12\x16\n" +
-	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x18\n" +
+	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x19\n" +
+	"\afounder\x18\xaf\x01 \x01(\bR\afounder\x12\x18\n" +
 	"\acreator\x18( \x01(\bR\acreator\x12\x14\n" +
 	"\x05named\x18) \x01(\rR\x05named\x12\x1e\n" +
 	"\n" +
@@ -1635,7 +1740,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"erase_from\x18K \x01(\x04R\teraseFrom\x12\x18\n" +
 	"\aentries\x18\x12 \x01(\x04R\aentries\x12\x12\n" +
-	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\x12\n" +
+	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\"\n" +
+	"\fdeleted_from\x18\xb0\x01 \x01(\x04R\vdeletedFrom\x12(\n" +
+	"\x0fdeleted_through\x18\xb1\x01 \x01(\x04R\x0edeletedThrough\x12\x12\n" +
 	"\x04sent\x18\x04 \x01(\x04R\x04sent\x12\x17\n" +
 	"\asent_at\x18\x05 \x01(\x03R\x06sentAt\x12\x1b\n" +
 	"\tnewest_id\x18\x14 \x01(\fR\bnewestId\x12\x12\n" +
@@ -1690,7 +1797,11 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x06counts\x18\x01 \x03(\v2\x13.muster.v1.ReactionR\x06counts\x12\x12\n" +
 	"\x04keys\x18\x02 \x03(\tR\x04keys\"\"\n" +
 	"\fReactionKeys\x12\x12\n" +
-	"\x04keys\x18\x01 \x03(\tR\x04keys\"8\n" +
+	"\x04keys\x18\x01 \x03(\tR\x04keys\"L\n" +
+	"\bDeletion\x12\x16\n" +
+	"\x06author\x18\x01 \x01(\rR\x06author\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\x04R\x04next\x12\x14\n" +
+	"\x05floor\x18\x03 \x01(\x04R\x05floor\"8\n" +
 	"\x03Pin\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x19\n" +
 	"\bonly_for\x18\x02 \x01(\rR\aonlyFor\"Q\n" +
@@ -1743,7 +1854,7 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_chat_schema_schema_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(Creation)(0),                 // 0: muster.chat.Creation
 	(*Head)(nil),                  // 1: muster.chat.Head
@@ -1753,36 +1864,38 @@ var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(*View)(nil),                  // 5: muster.chat.View
 	(*PrivateReactions)(nil),      // 6: muster.chat.PrivateReactions
 	(*ReactionKeys)(nil),          // 7: muster.chat.ReactionKeys
-	(*Pin)(nil),                   // 8: muster.chat.Pin
-	(*Stream)(nil),                // 9: muster.chat.Stream
-	(*StreamTail)(nil),            // 10: muster.chat.StreamTail
-	(*Round)(nil),                 // 11: muster.chat.Round
-	(*Message)(nil),               // 12: muster.chat.Message
-	(*Scheduled)(nil),             // 13: muster.chat.Scheduled
-	(*wire.RoomMessage)(nil),      // 14: muster.v1.RoomMessage
-	(*wire.Reaction)(nil),         // 15: muster.v1.Reaction
-	(*wire.ScheduledMessage)(nil), // 16: muster.v1.ScheduledMessage
+	(*Deletion)(nil),              // 8: muster.chat.Deletion
+	(*Pin)(nil),                   // 9: muster.chat.Pin
+	(*Stream)(nil),                // 10: muster.chat.Stream
+	(*StreamTail)(nil),            // 11: muster.chat.StreamTail
+	(*Round)(nil),                 // 12: muster.chat.Round
+	(*Message)(nil),               // 13: muster.chat.Message
+	(*Scheduled)(nil),             // 14: muster.chat.Scheduled
+	(*wire.RoomMessage)(nil),      // 15: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),         // 16: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil), // 17: muster.v1.ScheduledMessage
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	9,  // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	8,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	10, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	9,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
 	4,  // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
-	11, // 3: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	11, // 4: muster.chat.Head.round:type_name -> muster.chat.Round
-	14, // 5: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
-	5,  // 6: muster.chat.Entry.views:type_name -> muster.chat.View
-	14, // 7: muster.chat.View.content:type_name -> muster.v1.RoomMessage
-	6,  // 8: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
-	15, // 9: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
-	13, // 10: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	13, // 11: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
-	0,  // 12: muster.chat.Message.created:type_name -> muster.chat.Creation
-	16, // 13: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	14, // [14:14] is the sub-list for method output_type
-	14, // [14:14] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	12, // 3: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	12, // 4: muster.chat.Head.round:type_name -> muster.chat.Round
+	8,  // 5: muster.chat.Head.deletions:type_name -> muster.chat.Deletion
+	15, // 6: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	5,  // 7: muster.chat.Entry.views:type_name -> muster.chat.View
+	15, // 8: muster.chat.View.content:type_name -> muster.v1.RoomMessage
+	6,  // 9: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
+	16, // 10: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
+	14, // 11: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	14, // 12: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	0,  // 13: muster.chat.Message.created:type_name -> muster.chat.Creation
+	17, // 14: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_schema_schema_proto_init() }
@@ -1790,7 +1903,7 @@ func file_actors_chat_schema_schema_proto_init() {
 	if File_actors_chat_schema_schema_proto != nil {
 		return
 	}
-	file_actors_chat_schema_schema_proto_msgTypes[11].OneofWrappers = []any{
+	file_actors_chat_schema_schema_proto_msgTypes[12].OneofWrappers = []any{
 		(*Message_Member)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_Erased)(nil),
@@ -1803,7 +1916,7 @@ func file_actors_chat_schema_schema_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

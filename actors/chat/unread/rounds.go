@@ -12,6 +12,7 @@ const (
 	roundDelay = 1200             // ms after a message, by when connected devices have acknowledged it
 	roundEvery = notify.ReadGrace // minimum ms between rounds; a member who received a message has that long to read it
 	lookBack   = 256              // messages searched for one to show in a push
+	maxDeleted = 100              // deleted messages that a round reports
 )
 
 // planRound plans a round for the given time, or for the earliest later time that the rate allows.
@@ -31,10 +32,14 @@ func PlanMessage(head *schema.Head, now int64) {
 	}
 }
 
-// PlanDeletion plans a round that retracts the pushes for a deleted message.
+// PlanDeletion plans a round that retracts the pushes for a deleted message. The round keeps the newest messages, in
+// whichever order they are deleted, because pushes show those.
 func PlanDeletion(head *schema.Head, now int64, offset uint64) {
 	r := planRound(head, now+roundDelay)
-	r.Deleted = AppendRecent(r.Deleted, offset)
+	if r.Deleted = append(r.Deleted, offset); len(r.Deleted) > maxDeleted {
+		slices.Sort(r.Deleted)
+		r.Deleted = r.Deleted[1:]
+	}
 }
 
 // Retracts reports whether a round has yet to report deleted messages.
@@ -66,6 +71,9 @@ type Scanner struct {
 // according to the position delivered, it plans another round instead, which gives the member time to read them.
 func (s *Scanner) NeedsReport(round *schema.Round, user string, m *schema.Member, delivered uint64) bool {
 	if slices.ContainsFunc(round.Deleted, func(at uint64) bool { return m.Read < at && at <= m.Notified }) {
+		return true
+	}
+	if len(round.Deleted) >= maxDeleted && m.Read < m.Notified { // the round may have dropped the member's message
 		return true
 	}
 	known := max(m.Read, m.Notified)

@@ -115,7 +115,7 @@ func DiskNeed(id string, c *wire.Command) shard.DiskNeed {
 			return shard.NeedsNothing
 		}
 	case *wire.Command_RoomEnd, *wire.Command_Delete, *wire.Command_RoomRemove, *wire.Command_RoomQuit,
-		*wire.Command_RoomMute:
+		*wire.Command_RoomMute, *wire.Command_DeleteAll:
 		return shard.NeedsReserve
 	case *wire.Command_RoomAdd: // this is how a moderator is demoted
 		return shard.ReserveIf(m.RoomAdd.GetRole() == "member")

@@ -12,6 +12,7 @@ import (
 
 	"muster/actors/chat/unread"
 	"muster/actors/core"
+	"muster/actors/internal/cataloghost"
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/directoryhost"
 	"muster/actors/internal/occupancyhost"
@@ -44,6 +45,7 @@ type Neighbors struct {
 	Occupancy *occupancyhost.Host
 	Chat      *chathost.Host
 	Directory *directoryhost.Host
+	Catalog   *cataloghost.Host
 }
 
 type host struct {

@@ -2,8 +2,10 @@ package lobbyhost
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
+	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/conversationshost"
@@ -145,8 +147,12 @@ func (h *host) finish(step *shard.DurableStep, reply *link.Acted) func() {
 		room := step.Actor.(*lobby.Room)
 		room.EachExpected(func(user string) { reply.Inside = append(reply.Inside, link.Mark(user)) })
 	}
+	newSettings := slices.ContainsFunc(step.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfSettings })
 	return func() {
 		h.Chat.Publish(k, pushes, &e.Effects)
+		if newSettings {
+			h.Catalog.SettingsChanged(k)
+		}
 		if e.Listing != nil {
 			h.Directory.Announce(k, e.Listing)
 		}

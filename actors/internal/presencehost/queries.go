@@ -5,8 +5,10 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/inventory"
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/actors/row"
 	"muster/actors/shard"
 )
 
@@ -23,6 +25,7 @@ type Explanation struct {
 	Term       uint64                `json:"term"`
 	Version    uint64                `json:"version"` // the shard's counter
 	Resident   bool                  `json:"resident"`
+	Stored     bool                  `json:"stored"` // the shard has a row of the user or of one of their actors
 	Settling   bool                  `json:"settling"`
 	ParkedTill time.Time             `json:"parked_until,omitzero"`
 	InFlight   int                   `json:"in_flight"`  // proposals of the shard
@@ -146,6 +149,12 @@ func (h *Host) explain(q *shard.Query, k core.Key, watcher string, now time.Time
 	}
 	if h.loadView(k, now); watcher != "" {
 		x.Sees = h.state.Verdicts(k, presence.Watcher{User: watcher})
+	}
+	for _, span := range append(inventory.Owned(k), row.User(k)) {
+		h.storage.MustScan(span, func(_, _ []byte) bool {
+			x.Stored = true
+			return false
+		})
 	}
 	x.Watchers = h.state.Watchers(k)
 	for _, add := range h.On.Explain {

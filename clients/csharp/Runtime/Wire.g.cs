@@ -70,6 +70,12 @@ namespace Muster {
 		public RoomGet RoomGet;
 		public Send Send;
 		public History History;
+		public RoomList RoomList;
+		public DeleteAll DeleteAll;
+		public Report Report;
+		public ReportList ReportList;
+		public ReportGet ReportGet;
+		public ReportResolve ReportResolve;
 		public RoomJoin RoomJoin;
 		public RoomQuit RoomQuit;
 		public RoomAdd RoomAdd;
@@ -141,6 +147,12 @@ namespace Muster {
 			RoomGet = Muster.RoomGet.FromJson(json["room.get"]),
 			Send = Muster.Send.FromJson(json["send"]),
 			History = Muster.History.FromJson(json["history"]),
+			RoomList = Muster.RoomList.FromJson(json["room.list"]),
+			DeleteAll = Muster.DeleteAll.FromJson(json["delete_all"]),
+			Report = Muster.Report.FromJson(json["report"]),
+			ReportList = Muster.ReportList.FromJson(json["report.list"]),
+			ReportGet = Muster.ReportGet.FromJson(json["report.get"]),
+			ReportResolve = Muster.ReportResolve.FromJson(json["report.resolve"]),
 			RoomJoin = Muster.RoomJoin.FromJson(json["room.join"]),
 			RoomQuit = Muster.RoomQuit.FromJson(json["room.quit"]),
 			RoomAdd = Muster.RoomAdd.FromJson(json["room.add"]),
@@ -213,6 +225,12 @@ namespace Muster {
 			Codec.Put(json, "room.get", RoomGet);
 			Codec.Put(json, "send", Send);
 			Codec.Put(json, "history", History);
+			Codec.Put(json, "room.list", RoomList);
+			Codec.Put(json, "delete_all", DeleteAll);
+			Codec.Put(json, "report", Report);
+			Codec.Put(json, "report.list", ReportList);
+			Codec.Put(json, "report.get", ReportGet);
+			Codec.Put(json, "report.resolve", ReportResolve);
 			Codec.Put(json, "room.join", RoomJoin);
 			Codec.Put(json, "room.quit", RoomQuit);
 			Codec.Put(json, "room.add", RoomAdd);
@@ -294,6 +312,12 @@ namespace Muster {
 		public RoomState RoomAdd;
 		public RoomState RoomRemove;
 		public RoomMembersReply RoomMembers;
+		public RoomListReply RoomList;
+		public DeleteAllReply DeleteAll;
+		public ReportReply Report;
+		public ReportListReply ReportList;
+		public OpenReport ReportGet;
+		public Empty ReportResolve;
 		public Conversation Read;
 		public ConversationsReply Conversations;
 		public Empty Conversation;
@@ -365,6 +389,12 @@ namespace Muster {
 			RoomAdd = Muster.RoomState.FromJson(json["room.add"]),
 			RoomRemove = Muster.RoomState.FromJson(json["room.remove"]),
 			RoomMembers = Muster.RoomMembersReply.FromJson(json["room.members"]),
+			RoomList = Muster.RoomListReply.FromJson(json["room.list"]),
+			DeleteAll = Muster.DeleteAllReply.FromJson(json["delete_all"]),
+			Report = Muster.ReportReply.FromJson(json["report"]),
+			ReportList = Muster.ReportListReply.FromJson(json["report.list"]),
+			ReportGet = Muster.OpenReport.FromJson(json["report.get"]),
+			ReportResolve = Muster.Empty.FromJson(json["report.resolve"]),
 			Read = Muster.Conversation.FromJson(json["read"]),
 			Conversations = Muster.ConversationsReply.FromJson(json["conversations"]),
 			Conversation = Muster.Empty.FromJson(json["conversation"]),
@@ -437,6 +467,12 @@ namespace Muster {
 			Codec.Put(json, "room.add", RoomAdd);
 			Codec.Put(json, "room.remove", RoomRemove);
 			Codec.Put(json, "room.members", RoomMembers);
+			Codec.Put(json, "room.list", RoomList);
+			Codec.Put(json, "delete_all", DeleteAll);
+			Codec.Put(json, "report", Report);
+			Codec.Put(json, "report.list", ReportList);
+			Codec.Put(json, "report.get", ReportGet);
+			Codec.Put(json, "report.resolve", ReportResolve);
 			Codec.Put(json, "read", Read);
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "conversation", Conversation);
@@ -3169,6 +3205,114 @@ namespace Muster {
 		}
 	}
 
+	/// <summary>RoomList returns one page of persistent rooms, sorted by room ID. A user lists the open rooms of one kind: those that anyone may join, ask to join or enter. The server must name that kind in `--listed-rooms`. Your backend lists all rooms, including direct rooms and lobbies.</summary>
+	public sealed class RoomList : Request<RoomListReply> {
+		/// <summary>Return only the rooms of this kind. Required, unless your backend lists rooms for itself.</summary>
+		public string Kind = "";
+		/// <summary>Return only the rooms whose ID starts with this text, for example `team:sales`.</summary>
+		public string Prefix = "";
+		/// <summary>Return only the rooms that this user is a member of. Only your backend can set this.</summary>
+		public string Member = "";
+		/// <summary>Return only the rooms that this user created. Only your backend can set this.</summary>
+		public string Creator = "";
+		/// <summary>The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's `next`.</summary>
+		public string After = "";
+		/// <summary>The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.</summary>
+		public uint Limit;
+
+		internal override string Method => "room.list";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override RoomListReply AnswerIn(Reply reply) => reply.RoomList;
+		public static RoomList FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomList {
+			Kind = Codec.String(json["kind"]),
+			Prefix = Codec.String(json["prefix"]),
+			Member = Codec.String(json["member"]),
+			Creator = Codec.String(json["creator"]),
+			After = Codec.String(json["after"]),
+			Limit = Codec.Uint32(json["limit"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "kind", Kind);
+			Codec.Put(json, "prefix", Prefix);
+			Codec.Put(json, "member", Member);
+			Codec.Put(json, "creator", Creator);
+			Codec.Put(json, "after", After);
+			Codec.Put(json, "limit", Limit);
+			return json;
+		}
+	}
+
+	/// <summary>RoomListReply is one page of rooms.</summary>
+	public sealed class RoomListReply : Message {
+		/// <summary>The rooms on this page, sorted by room ID.</summary>
+		public List<RoomSummary> Rooms = new List<RoomSummary>();
+		/// <summary>The cursor to pass as `after` for the next page. Absent on the last page. Any page can be short or empty.</summary>
+		public string Next = "";
+
+		public static RoomListReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomListReply {
+			Rooms = Codec.List(json["rooms"], v => Muster.RoomSummary.FromJson(v)),
+			Next = Codec.String(json["next"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "rooms", Rooms);
+			Codec.Put(json, "next", Next);
+			return json;
+		}
+	}
+
+	/// <summary>RoomSummary describes a room in a list of rooms.</summary>
+	public sealed class RoomSummary : Message {
+		/// <summary>The room ID.</summary>
+		public string Room = "";
+		/// <summary>When the room was created, in Unix milliseconds.</summary>
+		public ulong CreatedAt;
+		/// <summary>The number of members.</summary>
+		public uint Members;
+		/// <summary>The `public` part of the room's document, which typically has its title.</summary>
+		public JsonValue Public = JsonValue.Null;
+		/// <summary>The room's settings.</summary>
+		public RoomSettings Settings;
+		/// <summary>The role of the requesting user, or of the user in the filter `member`. Absent if they are not a member.</summary>
+		public string Role = "";
+		/// <summary>True if the requesting user has asked to join and no moderator has decided yet.</summary>
+		public bool Asking;
+		/// <summary>The room's owner, if it has one. Returned only to your backend.</summary>
+		public string Owner = "";
+		/// <summary>The number of messages sent to the room, including deleted and expired ones. Returned only to your backend.</summary>
+		public ulong Count;
+		/// <summary>When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds. Returned only to your backend.</summary>
+		public ulong At;
+
+		public static RoomSummary FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomSummary {
+			Room = Codec.String(json["room"]),
+			CreatedAt = Codec.Uint64(json["created_at"]),
+			Members = Codec.Uint32(json["members"]),
+			Public = json["public"],
+			Settings = Muster.RoomSettings.FromJson(json["settings"]),
+			Role = Codec.String(json["role"]),
+			Asking = Codec.Bool(json["asking"]),
+			Owner = Codec.String(json["owner"]),
+			Count = Codec.Uint64(json["count"]),
+			At = Codec.Uint64(json["at"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "created_at", CreatedAt);
+			Codec.Put(json, "members", Members);
+			Codec.Put(json, "public", Public);
+			Codec.Put(json, "settings", Settings);
+			Codec.Put(json, "role", Role);
+			Codec.Put(json, "asking", Asking);
+			Codec.Put(json, "owner", Owner);
+			Codec.Put(json, "count", Count);
+			Codec.Put(json, "at", At);
+			return json;
+		}
+	}
+
 	/// <summary>RoomMembers returns one page of a room's members, sorted by user ID.</summary>
 	public sealed class RoomMembers : Request<RoomMembersReply> {
 		/// <summary>The room ID.</summary>
@@ -3406,6 +3550,236 @@ namespace Muster {
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "user", User);
 			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>DeleteAll deletes all messages that one user has sent to a room so far, newest first. Each message gets the same event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages.</summary>
+	public sealed class DeleteAll : Request<DeleteAllReply> {
+		/// <summary>The room ID.</summary>
+		public string Room = "";
+		/// <summary>The user whose messages to delete. They need not be a member any more.</summary>
+		public string Author = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "delete_all";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override DeleteAllReply AnswerIn(Reply reply) => reply.DeleteAll;
+		public static DeleteAll FromJson(JsonValue json) => !Codec.Has(json) ? null : new DeleteAll {
+			Room = Codec.String(json["room"]),
+			Author = Codec.String(json["author"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "author", Author);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>DeleteAllReply confirms that a user's messages are deleted, or are certain to be.</summary>
+	public sealed class DeleteAllReply : Message {
+		/// <summary>True if the deletion continues in the background.</summary>
+		public bool Pending;
+
+		public static DeleteAllReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new DeleteAllReply {
+			Pending = Codec.Bool(json["pending"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "pending", Pending);
+			return json;
+		}
+	}
+
+	/// <summary>Report reports a message or a user to the app's operators. The report waits in a review queue, with a copy of the message as the reporter sees it now. Neither the reported user nor the room's moderators are notified.</summary>
+	public sealed class Report : Request<ReportReply> {
+		/// <summary>The room of the message. In a report of a user, optionally the room in which the abuse happened.</summary>
+		public string Room = "";
+		/// <summary>The offset of the message to report. Omit it to report `user`.</summary>
+		public ulong Offset;
+		/// <summary>The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>A category of your choice, for example `spam`. Must match `[A-Za-z0-9._@+=-]{1,32}`.</summary>
+		public string Reason = "";
+		/// <summary>The reporter's own explanation. At most 1,000 characters.</summary>
+		public string Comment = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "report";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override ReportReply AnswerIn(Reply reply) => reply.Report;
+		public static Report FromJson(JsonValue json) => !Codec.Has(json) ? null : new Report {
+			Room = Codec.String(json["room"]),
+			Offset = Codec.Uint64(json["offset"]),
+			User = Codec.String(json["user"]),
+			Reason = Codec.String(json["reason"]),
+			Comment = Codec.String(json["comment"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "reason", Reason);
+			Codec.Put(json, "comment", Comment);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>ReportReply confirms that a report is durably stored.</summary>
+	public sealed class ReportReply : Message {
+		/// <summary>The report ID.</summary>
+		public ulong Id;
+
+		public static ReportReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReportReply {
+			Id = Codec.Uint64(json["id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "id", Id);
+			return json;
+		}
+	}
+
+	/// <summary>ReportList returns one page of the review queue, oldest report first. Only your backend can call it.</summary>
+	public sealed class ReportList : Request<ReportListReply> {
+		/// <summary>The pagination cursor: return the reports with a greater ID. Pass the previous page's `next`.</summary>
+		public ulong After;
+		/// <summary>The maximum number of reports to return. At most 100; defaults to 50.</summary>
+		public uint Limit;
+
+		internal override string Method => "report.list";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override ReportListReply AnswerIn(Reply reply) => reply.ReportList;
+		public static ReportList FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReportList {
+			After = Codec.Uint64(json["after"]),
+			Limit = Codec.Uint32(json["limit"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "after", After);
+			Codec.Put(json, "limit", Limit);
+			return json;
+		}
+	}
+
+	/// <summary>ReportListReply is one page of the review queue.</summary>
+	public sealed class ReportListReply : Message {
+		/// <summary>The reports on this page, oldest first.</summary>
+		public List<OpenReport> Reports = new List<OpenReport>();
+		/// <summary>The cursor to pass as `after` for the next page. Absent on the last page.</summary>
+		public ulong Next;
+
+		public static ReportListReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReportListReply {
+			Reports = Codec.List(json["reports"], v => Muster.OpenReport.FromJson(v)),
+			Next = Codec.Uint64(json["next"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "reports", Reports);
+			Codec.Put(json, "next", Next);
+			return json;
+		}
+	}
+
+	/// <summary>ReportGet returns one report from the review queue. Only your backend can call it.</summary>
+	public sealed class ReportGet : Request<OpenReport> {
+		/// <summary>The report ID.</summary>
+		public ulong Report;
+
+		internal override string Method => "report.get";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override OpenReport AnswerIn(Reply reply) => reply.ReportGet;
+		public static ReportGet FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReportGet {
+			Report = Codec.Uint64(json["report"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "report", Report);
+			return json;
+		}
+	}
+
+	/// <summary>ReportResolve removes reports from the review queue and deletes them. Only your backend can call it.</summary>
+	public sealed class ReportResolve : Request<Empty> {
+		/// <summary>The IDs of the reports. At most 100. A report that is no longer in the queue counts as resolved.</summary>
+		public List<ulong> Reports = new List<ulong>();
+		/// <summary>What was decided, for the action log and the event `report.resolved`. At most 256 characters.</summary>
+		public string Note = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "report.resolve";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override Empty AnswerIn(Reply reply) => reply.ReportResolve;
+		public static ReportResolve FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReportResolve {
+			Reports = Codec.List(json["reports"], v => Codec.Uint64(v)),
+			Note = Codec.String(json["note"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "reports", Reports);
+			Codec.Put(json, "note", Note);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>OpenReport is a report in the review queue.</summary>
+	public sealed class OpenReport : Message {
+		/// <summary>The report ID. A later report has a greater ID.</summary>
+		public ulong Id;
+		/// <summary>When the report was made, in Unix milliseconds.</summary>
+		public ulong At;
+		/// <summary>When Muster deletes the report unless it is resolved first, in Unix milliseconds.</summary>
+		public ulong ExpiresAt;
+		/// <summary>The reporter. Absent if your backend made the report, or if `from_erased` is true.</summary>
+		public string From = "";
+		/// <summary>True if the reporter has been erased. The report then has no `from` and no `comment`.</summary>
+		public bool FromErased;
+		/// <summary>The reported user, or the author of the reported message. Absent if your backend wrote the message, or if its author has been erased.</summary>
+		public string User = "";
+		/// <summary>The room of the message, or the room that the reporter named.</summary>
+		public string Room = "";
+		/// <summary>The reported message as the reporter saw it. Editing or deleting the message does not change this copy. Absent in a report of a user.</summary>
+		public RoomMessage Message;
+		/// <summary>The category that the reporter chose.</summary>
+		public string Reason = "";
+		/// <summary>The reporter's own explanation.</summary>
+		public string Comment = "";
+
+		public static OpenReport FromJson(JsonValue json) => !Codec.Has(json) ? null : new OpenReport {
+			Id = Codec.Uint64(json["id"]),
+			At = Codec.Uint64(json["at"]),
+			ExpiresAt = Codec.Uint64(json["expires_at"]),
+			From = Codec.String(json["from"]),
+			FromErased = Codec.Bool(json["from_erased"]),
+			User = Codec.String(json["user"]),
+			Room = Codec.String(json["room"]),
+			Message = Muster.RoomMessage.FromJson(json["message"]),
+			Reason = Codec.String(json["reason"]),
+			Comment = Codec.String(json["comment"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "id", Id);
+			Codec.Put(json, "at", At);
+			Codec.Put(json, "expires_at", ExpiresAt);
+			Codec.Put(json, "from", From);
+			Codec.Put(json, "from_erased", FromErased);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "message", Message);
+			Codec.Put(json, "reason", Reason);
+			Codec.Put(json, "comment", Comment);
 			return json;
 		}
 	}

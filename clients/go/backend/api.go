@@ -42,7 +42,8 @@ var (
 )
 
 // Actions calls GET /v1/actions. List an app's action log. The action log is an audit trail. It records who
-// ended sessions, revoked tokens, and closed or ended rooms and lobbies.
+// ended sessions, revoked tokens, closed or ended rooms and lobbies, deleted all messages of a user, and
+// resolved reports.
 func (c *Client) Actions(ctx context.Context, r ActionsRequest) (ActionPage, error) {
 	return ask[ActionPage](ctx, c, call{
 		method: "GET", path: "/v1/actions",
@@ -385,6 +386,54 @@ func (c *Client) Purge(ctx context.Context) (PurgeDoc, error) {
 	})
 }
 
+// ListReports calls GET /v1/reports. List open reports. Returns the app's review queue, oldest report first.
+func (c *Client) ListReports(ctx context.Context, r ListReportsRequest) (ReportListReply, error) {
+	return ask[ReportListReply](ctx, c, call{
+		method: "GET", path: "/v1/reports",
+		query: map[string]any{"after": r.After, "limit": r.Limit},
+	})
+}
+
+// Report calls POST /v1/reports. Report a message or a user. The query parameter user names the reporter.
+// Without it, the report comes from your backend.
+func (c *Client) Report(ctx context.Context, r ReportRequest) (ReportReply, error) {
+	return ask[ReportReply](ctx, c, call{
+		method: "POST", path: "/v1/reports",
+		body:   &r,
+		id:     &r.ClientID,
+		asUser: true,
+	})
+}
+
+// GetReport calls GET /v1/reports/{report}. Get an open report.
+func (c *Client) GetReport(ctx context.Context, report int64) (OpenReport, error) {
+	return ask[OpenReport](ctx, c, call{
+		method: "GET", path: "/v1/reports/{report}",
+		args: []any{report},
+	})
+}
+
+// ResolveReports calls POST /v1/resolutions. Resolve reports. Deletes the reports with their copies of
+// messages. It does nothing to the messages or their authors.
+func (c *Client) ResolveReports(ctx context.Context, r ResolveReportsRequest) error {
+	return c.act(ctx, call{
+		method: "POST", path: "/v1/resolutions",
+		body: &r,
+		id:   &r.ClientID,
+	})
+}
+
+// ListRooms calls GET /v1/rooms. List persistent rooms. Returns all rooms of the app, sorted by ID, or those
+// of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be
+// short or empty, so continue until next is absent.
+func (c *Client) ListRooms(ctx context.Context, r ListRoomsRequest) (RoomListReply, error) {
+	return ask[RoomListReply](ctx, c, call{
+		method: "GET", path: "/v1/rooms",
+		query:  map[string]any{"kind": r.Kind, "prefix": r.Prefix, "member": r.Member, "creator": r.Creator, "after": r.After, "limit": r.Limit},
+		asUser: true,
+	})
+}
+
 // CreateRoom calls POST /v1/rooms. Create a persistent room. A persistent room keeps its members and messages.
 // If the room already exists, it is left unchanged.
 func (c *Client) CreateRoom(ctx context.Context, r CreateRoomRequest) (RoomState, error) {
@@ -546,6 +595,19 @@ func (c *Client) History(ctx context.Context, room string, r HistoryRequest) (Hi
 func (c *Client) Send(ctx context.Context, room string, r SendRequest) (SendReply, error) {
 	return ask[SendReply](ctx, c, call{
 		method: "POST", path: "/v1/rooms/{room}/messages",
+		args:   []any{room},
+		body:   &r,
+		id:     &r.ClientID,
+		asUser: true,
+	})
+}
+
+// DeleteAll calls POST /v1/rooms/{room}/messages/delete. Delete all messages of a user in a room. If the
+// response has pending, the deletion continues in the background. Repeat the request to find out when it has
+// finished.
+func (c *Client) DeleteAll(ctx context.Context, room string, r DeleteAllRequest) (DeleteAllReply, error) {
+	return ask[DeleteAllReply](ctx, c, call{
+		method: "POST", path: "/v1/rooms/{room}/messages/delete",
 		args:   []any{room},
 		body:   &r,
 		id:     &r.ClientID,
@@ -956,9 +1018,10 @@ type Action struct {
 	Offset int64 `json:"offset,omitzero"`
 	// OK, or the name of the error. After NOT_READY or MOVING, the action may still have taken effect.
 	Outcome string `json:"outcome"`
-	// The node, user or room that was acted on.
+	// The node, user, room or reports that were acted on.
 	Target string `json:"target"`
-	// The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room or end-room.
+	// The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room, end-room,
+	// delete-all or resolve-reports.
 	What string `json:"what"`
 }
 
@@ -1363,6 +1426,21 @@ type DeadReply struct {
 	Replay string `json:"replay,omitzero"`
 }
 
+// DeleteAllReply confirms that a user's messages are deleted, or are certain to be.
+type DeleteAllReply struct {
+	// True if the deletion continues in the background.
+	Pending bool `json:"pending,omitzero"`
+}
+
+// DeleteAllRequest holds the parameters of DeleteAll.
+type DeleteAllRequest struct {
+	// The user whose messages to delete. They need not be a member any more.
+	Author string `json:"author"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+}
+
 // DeviceRequest holds the parameters of Device.
 type DeviceRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID.
@@ -1762,6 +1840,30 @@ type ListLobbiesRequest struct {
 	// Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for descending order.
 	// Ties go to the oldest lobby.
 	Sort []string `json:"sort,omitzero"`
+}
+
+// ListReportsRequest holds the parameters of ListReports.
+type ListReportsRequest struct {
+	// The pagination cursor: return the reports with a greater ID. Pass the previous page's next.
+	After int64 `json:"-"`
+	// The maximum number of reports to return. At most 100; defaults to 50.
+	Limit int64 `json:"-"`
+}
+
+// ListRoomsRequest holds the parameters of ListRooms.
+type ListRoomsRequest struct {
+	// Return only the rooms of this kind. Required, unless your backend lists rooms for itself.
+	Kind string `json:"-"`
+	// Return only the rooms whose ID starts with this text, for example team:sales.
+	Prefix string `json:"-"`
+	// Return only the rooms that this user is a member of. Only your backend can set this.
+	Member string `json:"-"`
+	// Return only the rooms that this user created. Only your backend can set this.
+	Creator string `json:"-"`
+	// The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next.
+	After string `json:"-"`
+	// The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
+	Limit int64 `json:"-"`
 }
 
 // ListedLobby is the public summary of a listed lobby.
@@ -2244,6 +2346,32 @@ type OnlineRequest struct {
 	Limit int64 `json:"-"`
 }
 
+// OpenReport is a report in the review queue.
+type OpenReport struct {
+	// When the report was made, in Unix milliseconds.
+	At int64 `json:"at"`
+	// The reporter's own explanation.
+	Comment string `json:"comment,omitzero"`
+	// When Muster deletes the report unless it is resolved first, in Unix milliseconds.
+	ExpiresAt int64 `json:"expires_at"`
+	// The reporter. Absent if your backend made the report, or if `from_erased` is true.
+	From string `json:"from,omitzero"`
+	// True if the reporter has been erased. The report then has no `from` and no `comment`.
+	FromErased bool `json:"from_erased,omitzero"`
+	// The report ID. A later report has a greater ID.
+	ID int64 `json:"id"`
+	// The reported message as the reporter saw it. Editing or deleting the message does not change this copy.
+	// Absent in a report of a user.
+	Message *RoomMessage `json:"message,omitzero"`
+	// The category that the reporter chose.
+	Reason string `json:"reason,omitzero"`
+	// The room of the message, or the room that the reporter named.
+	Room string `json:"room,omitzero"`
+	// The reported user, or the author of the reported message. Absent if your backend wrote the message, or if
+	// its author has been erased.
+	User string `json:"user,omitzero"`
+}
+
 // OutboxRequest holds the parameters of Outbox.
 type OutboxRequest struct {
 	// If true, the shard's leader confirms its leadership before it responds, so the response includes every
@@ -2612,6 +2740,37 @@ type ReplicasRequest struct {
 	Shard string `json:"-"`
 }
 
+// ReportListReply is one page of the review queue.
+type ReportListReply struct {
+	// The cursor to pass as `after` for the next page. Absent on the last page.
+	Next int64 `json:"next,omitzero"`
+	// The reports on this page, oldest first.
+	Reports []OpenReport `json:"reports,omitzero"`
+}
+
+// ReportReply confirms that a report is durably stored.
+type ReportReply struct {
+	// The report ID.
+	ID int64 `json:"id"`
+}
+
+// ReportRequest holds the parameters of Report.
+type ReportRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+	// The reporter's own explanation. At most 1,000 characters.
+	Comment string `json:"comment,omitzero"`
+	// The offset of the message to report. Omit it to report `user`.
+	Offset int64 `json:"offset,omitzero"`
+	// A category of your choice, for example `spam`. Must match `[A-Za-z0-9._@+=-]{1,32}`.
+	Reason string `json:"reason,omitzero"`
+	// The room of the message. In a report of a user, optionally the room in which the abuse happened.
+	Room string `json:"room,omitzero"`
+	// The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`.
+	User string `json:"user,omitzero"`
+}
+
 // ReserveRequest holds the parameters of Reserve.
 type ReserveRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
@@ -2625,6 +2784,17 @@ type ReserveRequest struct {
 	Type string `json:"type,omitzero"`
 	// The users to reserve seats for. At most 64. An existing reservation gets the new expiry time.
 	Users []string `json:"users"`
+}
+
+// ResolveReportsRequest holds the parameters of ResolveReports.
+type ResolveReportsRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+	// What was decided, for the action log and the event `report.resolved`. At most 256 characters.
+	Note string `json:"note,omitzero"`
+	// The IDs of the reports. At most 100. A report that is no longer in the queue counts as resolved.
+	Reports []int64 `json:"reports"`
 }
 
 type Result struct {
@@ -2669,6 +2839,14 @@ type RoomDocument struct {
 	Public json.RawMessage `json:"public,omitzero"`
 	// Visible only to your backend. At most 16 KiB.
 	Server json.RawMessage `json:"server,omitzero"`
+}
+
+// RoomListReply is one page of rooms.
+type RoomListReply struct {
+	// The cursor to pass as `after` for the next page. Absent on the last page. Any page can be short or empty.
+	Next string `json:"next,omitzero"`
+	// The rooms on this page, sorted by room ID.
+	Rooms []RoomSummary `json:"rooms,omitzero"`
 }
 
 // RoomMember describes a user's membership of a room.
@@ -2845,6 +3023,32 @@ type RoomState struct {
 	// The offset of the log entry that last changed the settings or the document. Pass it as `if_ver` to
 	// `room.set`.
 	Ver int64 `json:"ver,omitzero"`
+}
+
+// RoomSummary describes a room in a list of rooms.
+type RoomSummary struct {
+	// True if the requesting user has asked to join and no moderator has decided yet.
+	Asking bool `json:"asking,omitzero"`
+	// When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds.
+	// Returned only to your backend.
+	At int64 `json:"at,omitzero"`
+	// The number of messages sent to the room, including deleted and expired ones. Returned only to your backend.
+	Count int64 `json:"count,omitzero"`
+	// When the room was created, in Unix milliseconds.
+	CreatedAt int64 `json:"created_at"`
+	// The number of members.
+	Members int64 `json:"members,omitzero"`
+	// The room's owner, if it has one. Returned only to your backend.
+	Owner string `json:"owner,omitzero"`
+	// The `public` part of the room's document, which typically has its title.
+	Public json.RawMessage `json:"public,omitzero"`
+	// The role of the requesting user, or of the user in the filter `member`. Absent if they are not a member. One
+	// of member, moderator, owner.
+	Role string `json:"role,omitzero"`
+	// The room ID.
+	Room string `json:"room"`
+	// The room's settings.
+	Settings *RoomSettings `json:"settings,omitzero"`
 }
 
 type RoomUsage struct {

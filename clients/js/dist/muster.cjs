@@ -91,6 +91,7 @@ const NOT_RETRIED = [
 ];
 const IDEMPOTENT = [
 	"room.get",
+	"room.list",
 	"room.end",
 	"delete",
 	"append",
@@ -112,6 +113,8 @@ const DEDUPLICATED = [
 	"device",
 	"room.create",
 	"send",
+	"delete_all",
+	"report",
 	"room.join",
 	"room.quit",
 	"room.add",

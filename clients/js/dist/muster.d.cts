@@ -597,6 +597,22 @@ interface Commands {
     history(params: wire.History, options?: {
         signal?: AbortSignal;
     }): Promise<wire.HistoryReply>;
+    /** Returns one page of persistent rooms, sorted by room ID. A user lists the open rooms of one kind: those that anyone may join, ask to join or enter. The server must name that kind in `--listed-rooms`. Your backend lists all rooms, including direct rooms and lobbies. */
+    roomList(params: wire.RoomList, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomListReply>;
+    /** Deletes all messages that one user has sent to a room so far, newest first. Each message gets the same event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages. */
+    deleteAll(params: Omit<wire.DeleteAll, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.DeleteAllReply>;
+    /** Reports a message or a user to the app's operators. The report waits in a review queue, with a copy of the message as the reporter sees it now. Neither the reported user nor the room's moderators are notified. */
+    report(params: Omit<wire.Report, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ReportReply>;
     /** Makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
     roomJoin(params: Omit<wire.RoomJoin, "client_id"> & {
         client_id?: string;
@@ -783,8 +799,8 @@ interface Commands {
     }): Promise<wire.PinsReply>;
 }
 declare const NOT_RETRIED: readonly ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"];
-declare const IDEMPOTENT: readonly ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
-declare const DEDUPLICATED: readonly ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
+declare const IDEMPOTENT: readonly ["room.get", "room.list", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
+declare const DEDUPLICATED: readonly ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
 interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked" | "first"> & wire.ConversationSettings>> {
     /** The other user, if this is a direct room. */
@@ -1096,6 +1112,12 @@ export interface Command {
     "room.get"?: RoomGet;
     send?: Send;
     history?: History;
+    "room.list"?: RoomList;
+    delete_all?: DeleteAll;
+    report?: Report;
+    "report.list"?: ReportList;
+    "report.get"?: ReportGet;
+    "report.resolve"?: ReportResolve;
     "room.join"?: RoomJoin;
     "room.quit"?: RoomQuit;
     "room.add"?: RoomAdd;
@@ -1174,6 +1196,12 @@ export interface Reply {
     "room.add"?: RoomState;
     "room.remove"?: RoomState;
     "room.members"?: RoomMembersReply;
+    "room.list"?: RoomListReply;
+    delete_all?: DeleteAllReply;
+    report?: ReportReply;
+    "report.list"?: ReportListReply;
+    "report.get"?: OpenReport;
+    "report.resolve"?: Empty;
     read?: Conversation;
     conversations?: ConversationsReply;
     conversation?: Empty;
@@ -2288,6 +2316,51 @@ export interface RoomEnd {
     /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
 }
+/** RoomList returns one page of persistent rooms, sorted by room ID. A user lists the open rooms of one kind: those that anyone may join, ask to join or enter. The server must name that kind in `--listed-rooms`. Your backend lists all rooms, including direct rooms and lobbies. */
+export interface RoomList {
+    /** Return only the rooms of this kind. Required, unless your backend lists rooms for itself. */
+    kind?: string;
+    /** Return only the rooms whose ID starts with this text, for example `team:sales`. */
+    prefix?: string;
+    /** Return only the rooms that this user is a member of. Only your backend can set this. */
+    member?: string;
+    /** Return only the rooms that this user created. Only your backend can set this. */
+    creator?: string;
+    /** The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's `next`. */
+    after?: string;
+    /** The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend. */
+    limit?: number;
+}
+/** RoomListReply is one page of rooms. */
+export interface RoomListReply {
+    /** The rooms on this page, sorted by room ID. */
+    rooms?: RoomSummary[];
+    /** The cursor to pass as `after` for the next page. Absent on the last page. Any page can be short or empty. */
+    next?: string;
+}
+/** RoomSummary describes a room in a list of rooms. */
+export interface RoomSummary {
+    /** The room ID. */
+    room: string;
+    /** When the room was created, in Unix milliseconds. */
+    created_at: number;
+    /** The number of members. */
+    members?: number;
+    /** The `public` part of the room's document, which typically has its title. */
+    public?: unknown;
+    /** The room's settings. */
+    settings?: RoomSettings;
+    /** The role of the requesting user, or of the user in the filter `member`. Absent if they are not a member. */
+    role?: "member" | "moderator" | "owner";
+    /** True if the requesting user has asked to join and no moderator has decided yet. */
+    asking?: boolean;
+    /** The room's owner, if it has one. Returned only to your backend. */
+    owner?: string;
+    /** The number of messages sent to the room, including deleted and expired ones. Returned only to your backend. */
+    count?: number;
+    /** When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds. Returned only to your backend. */
+    at?: number;
+}
 /** RoomMembers returns one page of a room's members, sorted by user ID. */
 export interface RoomMembers {
     /** The room ID. */
@@ -2384,6 +2457,91 @@ export interface Delete {
     user?: string;
     /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
     client_id?: string;
+}
+/** DeleteAll deletes all messages that one user has sent to a room so far, newest first. Each message gets the same event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages. */
+export interface DeleteAll {
+    /** The room ID. */
+    room: string;
+    /** The user whose messages to delete. They need not be a member any more. */
+    author: string;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
+}
+/** DeleteAllReply confirms that a user's messages are deleted, or are certain to be. */
+export interface DeleteAllReply {
+    /** True if the deletion continues in the background. */
+    pending?: boolean;
+}
+/** Report reports a message or a user to the app's operators. The report waits in a review queue, with a copy of the message as the reporter sees it now. Neither the reported user nor the room's moderators are notified. */
+export interface Report {
+    /** The room of the message. In a report of a user, optionally the room in which the abuse happened. */
+    room?: string;
+    /** The offset of the message to report. Omit it to report `user`. */
+    offset?: number;
+    /** The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`. */
+    user?: string;
+    /** A category of your choice, for example `spam`. Must match `[A-Za-z0-9._@+=-]{1,32}`. */
+    reason?: string;
+    /** The reporter's own explanation. At most 1,000 characters. */
+    comment?: string;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
+}
+/** ReportReply confirms that a report is durably stored. */
+export interface ReportReply {
+    /** The report ID. */
+    id: number;
+}
+/** ReportList returns one page of the review queue, oldest report first. Only your backend can call it. */
+export interface ReportList {
+    /** The pagination cursor: return the reports with a greater ID. Pass the previous page's `next`. */
+    after?: number;
+    /** The maximum number of reports to return. At most 100; defaults to 50. */
+    limit?: number;
+}
+/** ReportListReply is one page of the review queue. */
+export interface ReportListReply {
+    /** The reports on this page, oldest first. */
+    reports?: OpenReport[];
+    /** The cursor to pass as `after` for the next page. Absent on the last page. */
+    next?: number;
+}
+/** ReportGet returns one report from the review queue. Only your backend can call it. */
+export interface ReportGet {
+    /** The report ID. */
+    report: number;
+}
+/** ReportResolve removes reports from the review queue and deletes them. Only your backend can call it. */
+export interface ReportResolve {
+    /** The IDs of the reports. At most 100. A report that is no longer in the queue counts as resolved. */
+    reports: number[];
+    /** What was decided, for the action log and the event `report.resolved`. At most 256 characters. */
+    note?: string;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
+}
+/** OpenReport is a report in the review queue. */
+export interface OpenReport {
+    /** The report ID. A later report has a greater ID. */
+    id: number;
+    /** When the report was made, in Unix milliseconds. */
+    at: number;
+    /** When Muster deletes the report unless it is resolved first, in Unix milliseconds. */
+    expires_at: number;
+    /** The reporter. Absent if your backend made the report, or if `from_erased` is true. */
+    from?: string;
+    /** True if the reporter has been erased. The report then has no `from` and no `comment`. */
+    from_erased?: boolean;
+    /** The reported user, or the author of the reported message. Absent if your backend wrote the message, or if its author has been erased. */
+    user?: string;
+    /** The room of the message, or the room that the reporter named. */
+    room?: string;
+    /** The reported message as the reporter saw it. Editing or deleting the message does not change this copy. Absent in a report of a user. */
+    message?: RoomMessage;
+    /** The category that the reporter chose. */
+    reason?: string;
+    /** The reporter's own explanation. */
+    comment?: string;
 }
 /** React adds the user's reaction to a message, or removes it. A member can react once with each key. */
 export interface React {

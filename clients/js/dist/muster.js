@@ -106,6 +106,7 @@ const NOT_RETRIED = [
 ];
 const IDEMPOTENT = [
 	"room.get",
+	"room.list",
 	"room.end",
 	"delete",
 	"append",
@@ -127,6 +128,8 @@ const DEDUPLICATED = [
 	"device",
 	"room.create",
 	"send",
+	"delete_all",
+	"report",
 	"room.join",
 	"room.quit",
 	"room.add",

@@ -501,6 +501,52 @@ var Operations = class {
 			path: "/v1/purge"
 		}, void 0, options);
 	}
+	listReports(request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/reports",
+			query: ["after", "limit"]
+		}, request, options);
+	}
+	report(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/reports",
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
+	getReport(report, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/reports/{report}",
+			args: [report]
+		}, void 0, options);
+	}
+	resolveReports(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/resolutions",
+			body: true,
+			id: true
+		}, request, options);
+	}
+	listRooms(request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms",
+			query: [
+				"kind",
+				"prefix",
+				"member",
+				"creator",
+				"after",
+				"limit"
+			],
+			asUser: true
+		}, request, options);
+	}
 	createRoom(request, options) {
 		return this.call({
 			method: "POST",
@@ -646,6 +692,16 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/rooms/{room}/messages",
+			args: [room],
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
+	deleteAll(room, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/messages/delete",
 			args: [room],
 			body: true,
 			id: true,

@@ -235,7 +235,7 @@ const undone = (e) => e.name === "RATE_LIMITED" || e.cause?.cause?.code === "ECO
 var Operations = class {
 	/**
 	* List an app's action log. The action log is an audit trail. It records who ended sessions, revoked tokens,
-	* and closed or ended rooms and lobbies.
+	* closed or ended rooms and lobbies, deleted all messages of a user, and resolved reports.
 	*/
 	actions(request, options) {
 		return this.call({
@@ -622,6 +622,67 @@ var Operations = class {
 			path: "/v1/purge"
 		}, void 0, options);
 	}
+	/** List open reports. Returns the app's review queue, oldest report first. */
+	listReports(request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/reports",
+			query: ["after", "limit"]
+		}, request, options);
+	}
+	/**
+	* Report a message or a user. The query parameter user names the reporter. Without it, the report comes from
+	* your backend.
+	*/
+	report(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/reports",
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
+	/** Get an open report. */
+	getReport(report, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/reports/{report}",
+			args: [report]
+		}, void 0, options);
+	}
+	/**
+	* Resolve reports. Deletes the reports with their copies of messages. It does nothing to the messages or their
+	* authors.
+	*/
+	resolveReports(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/resolutions",
+			body: true,
+			id: true
+		}, request, options);
+	}
+	/**
+	* List persistent rooms. Returns all rooms of the app, sorted by ID, or those of one kind, member or creator.
+	* With user, it returns the open rooms that this user can list. A page can be short or empty, so continue
+	* until next is absent.
+	*/
+	listRooms(request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms",
+			query: [
+				"kind",
+				"prefix",
+				"member",
+				"creator",
+				"after",
+				"limit"
+			],
+			asUser: true
+		}, request, options);
+	}
 	/**
 	* Create a persistent room. A persistent room keeps its members and messages. If the room already exists, it
 	* is left unchanged.
@@ -800,6 +861,20 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/rooms/{room}/messages",
+			args: [room],
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
+	/**
+	* Delete all messages of a user in a room. If the response has pending, the deletion continues in the
+	* background. Repeat the request to find out when it has finished.
+	*/
+	deleteAll(room, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/messages/delete",
 			args: [room],
 			body: true,
 			id: true,

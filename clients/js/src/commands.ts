@@ -37,6 +37,12 @@ export interface Commands {
   send(params: Omit<wire.Send, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.SendReply>;
   /** Returns one page of a room's log: the entries after an offset, the entries before an offset, or by default the latest entries. */
   history(params: wire.History, options?: { signal?: AbortSignal }): Promise<wire.HistoryReply>;
+  /** Returns one page of persistent rooms, sorted by room ID. A user lists the open rooms of one kind: those that anyone may join, ask to join or enter. The server must name that kind in `--listed-rooms`. Your backend lists all rooms, including direct rooms and lobbies. */
+  roomList(params: wire.RoomList, options?: { signal?: AbortSignal }): Promise<wire.RoomListReply>;
+  /** Deletes all messages that one user has sent to a room so far, newest first. Each message gets the same event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages. */
+  deleteAll(params: Omit<wire.DeleteAll, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.DeleteAllReply>;
+  /** Reports a message or a user to the app's operators. The report waits in a review queue, with a copy of the message as the reporter sees it now. Neither the reported user nor the room's moderators are notified. */
+  report(params: Omit<wire.Report, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.ReportReply>;
   /** Makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
   roomJoin(params: Omit<wire.RoomJoin, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.RoomState>;
   /** Ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. In a direct room, it only removes the conversation from the user's list until the next message. */
@@ -113,5 +119,5 @@ export interface Commands {
 
 // The commands above, by their retry rule.
 export const NOT_RETRIED = ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
-export const IDEMPOTENT = ["room.get", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
-export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;
+export const IDEMPOTENT = ["room.get", "room.list", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
+export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;

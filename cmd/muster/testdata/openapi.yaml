@@ -28,10 +28,10 @@ components:
           description: OK, or the name of the error. After NOT_READY or MOVING, the action may still have taken effect.
           type: string
         target:
-          description: The node, user or room that was acted on.
+          description: The node, user, room or reports that were acted on.
           type: string
         what:
-          description: "The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room or end-room."
+          description: "The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room, end-room, delete-all or resolve-reports."
           type: string
       required:
         - at
@@ -1907,6 +1907,14 @@ components:
           description: True if there is another page.
           type: boolean
       type: object
+    muster.v1.DeleteAllReply:
+      additionalProperties: true
+      description: DeleteAllReply confirms that a user's messages are deleted, or are certain to be.
+      properties:
+        pending:
+          description: True if the deletion continues in the background.
+          type: boolean
+      type: object
     muster.v1.Error:
       additionalProperties: true
       description: Error describes why a request failed. Codes and names are stable; the error reference lists them all.
@@ -2377,6 +2385,45 @@ components:
       required:
         - user
       type: object
+    muster.v1.OpenReport:
+      additionalProperties: true
+      description: OpenReport is a report in the review queue.
+      properties:
+        at:
+          description: When the report was made, in Unix milliseconds.
+          type: integer
+        comment:
+          description: The reporter's own explanation.
+          type: string
+        expires_at:
+          description: When Muster deletes the report unless it is resolved first, in Unix milliseconds.
+          type: integer
+        from:
+          description: The reporter. Absent if your backend made the report, or if `from_erased` is true.
+          type: string
+        from_erased:
+          description: True if the reporter has been erased. The report then has no `from` and no `comment`.
+          type: boolean
+        id:
+          description: The report ID. A later report has a greater ID.
+          type: integer
+        message:
+          $ref: "#/components/schemas/muster.v1.RoomMessage"
+          description: The reported message as the reporter saw it. Editing or deleting the message does not change this copy. Absent in a report of a user.
+        reason:
+          description: The category that the reporter chose.
+          type: string
+        room:
+          description: The room of the message, or the room that the reporter named.
+          type: string
+        user:
+          description: The reported user, or the author of the reported message. Absent if your backend wrote the message, or if its author has been erased.
+          type: string
+      required:
+        - id
+        - at
+        - expires_at
+      type: object
     muster.v1.OwnSeat:
       additionalProperties: true
       description: OwnSeat identifies a lobby in which the user has a seat.
@@ -2522,6 +2569,29 @@ components:
           description: The last offset of the range, inclusive.
           type: integer
       type: object
+    muster.v1.ReportListReply:
+      additionalProperties: true
+      description: ReportListReply is one page of the review queue.
+      properties:
+        next:
+          description: The cursor to pass as `after` for the next page. Absent on the last page.
+          type: integer
+        reports:
+          description: The reports on this page, oldest first.
+          items:
+            $ref: "#/components/schemas/muster.v1.OpenReport"
+          type: array
+      type: object
+    muster.v1.ReportReply:
+      additionalProperties: true
+      description: ReportReply confirms that a report is durably stored.
+      properties:
+        id:
+          description: The report ID.
+          type: integer
+      required:
+        - id
+      type: object
     muster.v1.RoomChange:
       additionalProperties: true
       description: RoomChange describes an update to a room, in the format of the `room.set` command.
@@ -2545,6 +2615,19 @@ components:
           description: Visible to everyone who may see that the room exists. At most 2 KiB.
         server:
           description: Visible only to your backend. At most 16 KiB.
+      type: object
+    muster.v1.RoomListReply:
+      additionalProperties: true
+      description: RoomListReply is one page of rooms.
+      properties:
+        next:
+          description: The cursor to pass as `after` for the next page. Absent on the last page. Any page can be short or empty.
+          type: string
+        rooms:
+          description: The rooms on this page, sorted by room ID.
+          items:
+            $ref: "#/components/schemas/muster.v1.RoomSummary"
+          type: array
       type: object
     muster.v1.RoomMember:
       additionalProperties: true
@@ -2809,6 +2892,47 @@ components:
           type: integer
       required:
         - room
+      type: object
+    muster.v1.RoomSummary:
+      additionalProperties: true
+      description: RoomSummary describes a room in a list of rooms.
+      properties:
+        asking:
+          description: True if the requesting user has asked to join and no moderator has decided yet.
+          type: boolean
+        at:
+          description: When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds. Returned only to your backend.
+          type: integer
+        count:
+          description: The number of messages sent to the room, including deleted and expired ones. Returned only to your backend.
+          type: integer
+        created_at:
+          description: When the room was created, in Unix milliseconds.
+          type: integer
+        members:
+          description: The number of members.
+          type: integer
+        owner:
+          description: The room's owner, if it has one. Returned only to your backend.
+          type: string
+        public:
+          description: The `public` part of the room's document, which typically has its title.
+        role:
+          description: The role of the requesting user, or of the user in the filter `member`. Absent if they are not a member.
+          enum:
+            - member
+            - moderator
+            - owner
+          type: string
+        room:
+          description: The room ID.
+          type: string
+        settings:
+          $ref: "#/components/schemas/muster.v1.RoomSettings"
+          description: The room's settings.
+      required:
+        - room
+        - created_at
       type: object
     muster.v1.ScheduledMessage:
       additionalProperties: true
@@ -3105,7 +3229,7 @@ openapi: 3.1.0
 paths:
   /v1/actions:
     get:
-      description: The action log is an audit trail. It records who ended sessions, revoked tokens, and closed or ended rooms and lobbies.
+      description: The action log is an audit trail. It records who ended sessions, revoked tokens, closed or ended rooms and lobbies, deleted all messages of a user, and resolved reports.
       operationId: actions
       parameters:
         - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
@@ -5593,7 +5717,335 @@ paths:
       summary: Remove erased and deleted data from all disks
       tags:
         - operator
+  /v1/reports:
+    get:
+      description: Returns the app's review queue, oldest report first.
+      operationId: list-reports
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The pagination cursor: return the reports with a greater ID. Pass the previous page's next."
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: "The pagination cursor: return the reports with a greater ID. Pass the previous page's next."
+            format: int64
+            minimum: 0
+            type: integer
+        - description: The maximum number of reports to return. At most 100; defaults to 50.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: The maximum number of reports to return. At most 100; defaults to 50.
+            format: int32
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.ReportListReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: List open reports
+      tags:
+        - moderation
+    post:
+      description: The query parameter user names the reporter. Without it, the report comes from your backend.
+      operationId: report
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: Report reports a message or a user to the app's operators. The report waits in a review queue, with a copy of the message as the reporter sees it now. Neither the reported user nor the room's moderators are notified.
+              properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+                comment:
+                  description: The reporter's own explanation. At most 1,000 characters.
+                  type: string
+                offset:
+                  description: The offset of the message to report. Omit it to report `user`.
+                  type: integer
+                reason:
+                  description: A category of your choice, for example `spam`. Must match `[A-Za-z0-9._@+=-]{1,32}`.
+                  type: string
+                room:
+                  description: The room of the message. In a report of a user, optionally the room in which the abuse happened.
+                  type: string
+                user:
+                  description: The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`.
+                  type: string
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.ReportReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Report a message or a user
+      tags:
+        - moderation
+  /v1/reports/{report}:
+    get:
+      operationId: get-report
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The report ID.
+          in: path
+          name: report
+          required: true
+          schema:
+            description: The report ID.
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.OpenReport"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Get an open report
+      tags:
+        - moderation
+  /v1/resolutions:
+    post:
+      description: Deletes the reports with their copies of messages. It does nothing to the messages or their authors.
+      operationId: resolve-reports
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: ReportResolve removes reports from the review queue and deletes them. Only your backend can call it.
+              properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+                note:
+                  description: What was decided, for the action log and the event `report.resolved`. At most 256 characters.
+                  type: string
+                reports:
+                  description: The IDs of the reports. At most 100. A report that is no longer in the queue counts as resolved.
+                  items:
+                    type: integer
+                  type: array
+              required:
+                - reports
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Resolve reports
+      tags:
+        - moderation
   /v1/rooms:
+    get:
+      description: Returns all rooms of the app, sorted by ID, or those of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be short or empty, so continue until next is absent.
+      operationId: list-rooms
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: Return only the rooms of this kind. Required, unless your backend lists rooms for itself.
+          explode: false
+          in: query
+          name: kind
+          schema:
+            description: Return only the rooms of this kind. Required, unless your backend lists rooms for itself.
+            type: string
+        - description: Return only the rooms whose ID starts with this text, for example team:sales.
+          explode: false
+          in: query
+          name: prefix
+          schema:
+            description: Return only the rooms whose ID starts with this text, for example team:sales.
+            type: string
+        - description: Return only the rooms that this user is a member of. Only your backend can set this.
+          explode: false
+          in: query
+          name: member
+          schema:
+            description: Return only the rooms that this user is a member of. Only your backend can set this.
+            type: string
+        - description: Return only the rooms that this user created. Only your backend can set this.
+          explode: false
+          in: query
+          name: creator
+          schema:
+            description: Return only the rooms that this user created. Only your backend can set this.
+            type: string
+        - description: "The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next."
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: "The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next."
+            type: string
+        - description: The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend.
+            format: int32
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomListReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: List persistent rooms
+      tags:
+        - persistent rooms
     post:
       description: A persistent room keeps its members and messages. If the room already exists, it is left unchanged.
       operationId: create-room
@@ -7575,6 +8027,79 @@ paths:
       security:
         - key: []
       summary: Send a message to a room
+      tags:
+        - persistent rooms
+  /v1/rooms/{room}/messages/delete:
+    post:
+      description: If the response has pending, the deletion continues in the background. Repeat the request to find out when it has finished.
+      operationId: delete-all
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: DeleteAll deletes all messages that one user has sent to a room so far, newest first. Each message gets the same event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages.
+              properties:
+                author:
+                  description: The user whose messages to delete. They need not be a member any more.
+                  type: string
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+              required:
+                - author
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.DeleteAllReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Delete all messages of a user in a room
       tags:
         - persistent rooms
   /v1/rooms/{room}/messages/{offset}:

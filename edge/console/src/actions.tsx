@@ -34,7 +34,7 @@ export function ActionsPage() {
     <>
       <Title name="Action log" />
       {!key.app && <Log id="cluster-actions" title="Node actions" path="cluster/actions" />}
-      <Log id="app-actions" title={`Session and room actions in app ${app}`} path="actions" />
+      <Log id="app-actions" title={`Session, room and moderation actions in app ${app}`} path="actions" />
     </>
   );
 }

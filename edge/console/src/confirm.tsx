@@ -17,7 +17,7 @@ export function Confirm({ question, closed }: { question: Question; closed(done:
   const { key } = useDesk();
   const dialog = useRef<HTMLDialogElement>(null);
   const cancel = useRef<HTMLButtonElement>(null);
-  const [ticked, setTicked] = useState(false);
+  const [ticked, setTicked] = useState<string[]>([]);
   const [running, setRunning] = useState(false);
   const [error, setError] = useState<Refusal>();
   useLayoutEffect(() => {
@@ -25,6 +25,8 @@ export function Confirm({ question, closed }: { question: Question; closed(done:
     cancel.current?.focus();
   }, []);
 
+  const toggle = (option: string) =>
+    setTicked((was) => (was.includes(option) ? was.filter((other) => other !== option) : [...was, option]));
   const run = () => {
     if (running) return;
     setRunning(true);
@@ -46,11 +48,11 @@ export function Confirm({ question, closed }: { question: Question; closed(done:
         {question.verb} <bdi>{question.target}</bdi>?
       </h2>
       <p id="effect">{question.effect}</p>
-      {question.option && (
-        <label class="tick">
-          <input type="checkbox" checked={ticked} onChange={() => setTicked(!ticked)} /> {question.option}
+      {question.options?.map((option) => (
+        <label key={option} class="tick">
+          <input type="checkbox" checked={ticked.includes(option)} onChange={() => toggle(option)} /> {option}
         </label>
-      )}
+      ))}
       <p class="dim">The action log will record this under the key “{key.name}”.</p>
       {error && (
         <p class="problem" role="alert">

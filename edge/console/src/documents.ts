@@ -79,6 +79,8 @@ export interface Placed {
 }
 
 export interface ExplainedUser extends Placed {
+  /** Whether Muster has stored anything about the user. Nodes of an older build do not report it. */
+  stored?: boolean;
   watchers?: { count: number; some: { user: string; edge: string }[] };
   watcher_sees?: { field: string; seen: boolean; why: string }[];
   activation: {
@@ -108,6 +110,56 @@ export interface Room {
   count?: number;
   settings?: { closed?: boolean };
   lobby?: Lobby;
+}
+
+export interface RoomSummary {
+  room: string;
+  created_at: number;
+  at?: number;
+  members?: number;
+  count?: number;
+  owner?: string;
+  public?: Record<string, unknown>;
+  settings?: { closed?: boolean; join?: string; lobby?: object };
+}
+
+export interface RoomList {
+  rooms?: RoomSummary[];
+  next?: string;
+}
+
+export interface Conversations {
+  conversations?: { room: string; user?: string; at?: number; unread?: number }[];
+  more?: boolean;
+}
+
+export interface Message {
+  offset: number;
+  at: number;
+  edited_at?: number;
+  from_erased?: boolean;
+  body?: unknown;
+  text?: string;
+  preview?: string;
+  files?: { id: string; name?: string; type?: string }[];
+}
+
+export interface Report {
+  id: number;
+  at: number;
+  expires_at: number;
+  from?: string;
+  from_erased?: boolean;
+  user?: string;
+  room?: string;
+  message?: Message;
+  reason?: string;
+  comment?: string;
+}
+
+export interface Reports {
+  reports?: Report[];
+  next?: number;
 }
 
 export interface Lobby {

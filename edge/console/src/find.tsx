@@ -1,7 +1,9 @@
 import { type Api, ifThere, path } from "./api";
-import type { Lobbies, Occupants, Online, Presence, Room } from "./documents";
+import type { ExplainedUser, Lobbies, Occupants, Online, Presence, Room } from "./documents";
 import { useLive } from "./live";
 import { Card, type Column, Facts, LinkTo, Shown, State, Table, Title, When } from "./parts";
+import { RoomsCard } from "./rooms";
+import { isKnown } from "./user";
 import { count, listed } from "./words";
 
 const most = 50;
@@ -35,6 +37,7 @@ export function FindPage({ query }: { query: string }) {
           </Card>
         )}
       </Shown>
+      {query && <RoomsCard title="Persistent rooms with this ID prefix" prefix={query} />}
     </>
   );
 }
@@ -55,6 +58,7 @@ function lookUp(api: Api, id: string) {
   const all = { kind: id, limit: most, full: true, locked: true, running: true };
   return Promise.all([
     ifThere(api.get<Presence>(path`users/${id}`)),
+    ifThere(api.get<ExplainedUser>(path`explain/${id}`)),
     ifThere(api.get<Room>(path`rooms/${id}`)),
     ifThere(api.get<Occupants>(path`rooms/${id}/occupants?limit=1`)),
     ifThere(api.call<Lobbies>("POST", "lobbies/list", all)),
@@ -65,18 +69,18 @@ function Named({ query }: { query: string }) {
   const live = useLive((api) => lookUp(api, query), "", pause);
   return (
     <Shown live={live}>
-      {([user, room, there, list]) => {
+      {([user, explained, room, there, list]) => {
         const rows: [what: string, page: "user" | "room", about: string][] = [];
         if (room) rows.push([room.lobby ? "Lobby" : "Room", "room", `members: ${count(room.members ?? 0)}`]);
         else if (there?.count) rows.push(["Room", "room", `occupants: ${count(there.count)}`]);
-        if (user) rows.push(["User", "user", user.state === "offline" ? "offline or never connected" : user.state]);
+        if (user && explained && isKnown(user, explained)) rows.push(["User", "user", user.state]);
         return (
           <>
             <Card id="named" title="Exact matches">
               <Table
                 rows={rows}
                 name={([, page]) => page}
-                none="This is not a valid user or room ID."
+                none="No user or room has this ID."
                 columns={[
                   ["ID", ([, page]) => <LinkTo page={page} id={query} />],
                   ["Type", ([what]) => what],

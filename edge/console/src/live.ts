@@ -11,9 +11,10 @@ export interface Question {
   target: string;
   /** The consequences, shown in the dialog. */
   effect: string;
-  /** The label of an optional checkbox. */
-  option?: string;
-  run(ticked: boolean): Promise<unknown>;
+  /** The labels of optional checkboxes. */
+  options?: string[];
+  /** Receives the labels of the checked options. */
+  run(ticked: string[]): Promise<unknown>;
 }
 
 /** What all pages share. */

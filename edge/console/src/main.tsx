@@ -8,7 +8,9 @@ import { FindPage } from "./find";
 import { type Desk, DeskContext, type Question, useDesk } from "./live";
 import { submitted } from "./parts";
 import { PoolsPage } from "./pools";
+import { ReportsPage } from "./reports";
 import { RoomPage } from "./room";
+import { RoomsPage } from "./rooms";
 import { type SignedIn, SignIn, useStored } from "./signin";
 import { UsagePage } from "./usage";
 import { UserPage } from "./user";
@@ -51,6 +53,8 @@ const pageNames: Record<string, string> = {
   cluster: "Cluster",
   usage: "Disk usage",
   find: "Online users",
+  rooms: "Rooms",
+  reports: "Reports",
   pools: "Matchmaking",
   actions: "Action log",
 };
@@ -129,6 +133,8 @@ function Page({ shown, page, id }: { shown: string; page: string; id: string }) 
   const cluster = useCluster();
   if (page === "cluster") return <ClusterPage live={cluster} />;
   if (page === "usage") return <UsagePage key={shown} app={id} />;
+  if (page === "rooms") return <RoomsPage key={shown} member={id} />;
+  if (page === "reports") return <ReportsPage key={shown} />;
   if (page === "pools") return <PoolsPage key={shown} />;
   if (page === "actions") return <ActionsPage key={shown} />;
   if (page === "user" && id) return <UserPage key={shown} user={id} />;
@@ -138,7 +144,14 @@ function Page({ shown, page, id }: { shown: string; page: string; id: string }) 
 
 function Navigation({ page }: { page: string }) {
   const { key, link } = useDesk();
-  const pages = { ...(!key.app && operatorPages), find: "Users", pools: "Pools", actions: "Action log" };
+  const pages = {
+    ...(!key.app && operatorPages),
+    find: "Users",
+    rooms: "Rooms",
+    reports: "Reports",
+    pools: "Pools",
+    actions: "Action log",
+  };
   return (
     <nav class="row">
       <span class="brand">

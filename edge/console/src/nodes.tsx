@@ -60,8 +60,8 @@ function Order({ node }: { node: Node }) {
       verb="Drain"
       target={node.name}
       effect={`Its ${node.holds} replicas move to other core nodes. It then leaves the cluster permanently and you can stop it.`}
-      option="Drain even if this leaves shards with fewer voting replicas"
-      run={(reduce) => api.call("POST", path`nodes/${node.name}/drain` + (reduce ? "?reduce" : ""))}
+      options={["Drain even if this leaves shards with fewer voting replicas"]}
+      run={([reduce]) => api.call("POST", path`nodes/${node.name}/drain` + (reduce ? "?reduce" : ""))}
     />
   );
 }

@@ -85,6 +85,26 @@ export function Table<T>(props: { rows: T[]; columns: Column<T>[]; name?: (row: 
   );
 }
 
+/** Buttons for a list that pages forward. visited has the cursors of the pages after the first, up to this one. */
+export function Pager<T>({ visited, next, go }: { visited: T[]; next?: T; go(visited: T[]): void }) {
+  if (!visited.length && !next) return null;
+  return (
+    <div class="row">
+      <button type="button" name="previous" aria-disabled={!visited.length} onClick={() => go(visited.slice(0, -1))}>
+        Previous
+      </button>
+      <button
+        type="button"
+        name="next"
+        aria-disabled={!next}
+        onClick={() => next && next !== visited.at(-1) && go([...visited, next])}
+      >
+        Next
+      </button>
+    </div>
+  );
+}
+
 /** Facts at a glance. Those without a value are left out. */
 export function Facts({ of }: { of: Record<string, ComponentChildren> }) {
   return (

@@ -4,9 +4,14 @@ import { Action } from "./confirm";
 import type { ExplainedUser, Presence, Session } from "./documents";
 import { useDesk, useLive } from "./live";
 import { Card, Facts, LinkTo, place, Raw, Shown, State, submitted, Table, Title, When } from "./parts";
+import { ConversationsCard } from "./rooms";
 import { count, instant, listed } from "./words";
 
 type Activation = ExplainedUser["activation"];
+
+/** Reports whether an ID belongs to a user. Muster needs no registration, so it answers "offline" for any ID. */
+export const isKnown = (presence: Presence, explained: ExplainedUser) =>
+  !!explained.stored || explained.activation.sessions.length > 0 || !!presence.last_seen_at;
 
 export function UserPage({ user }: { user: string }) {
   const [watcher, setWatcher] = useState("");
@@ -24,6 +29,9 @@ export function UserPage({ user }: { user: string }) {
       <Shown live={live}>
         {([shows, explained]) => (
           <>
+            {!isKnown(shows, explained) && (
+              <p class="notice">Muster has no data about this ID. Nobody has used it, or the user was erased.</p>
+            )}
             <Facts
               of={{
                 State: <State is={explained.activation.invisible ? "invisible" : shows.state} />,
@@ -34,6 +42,7 @@ export function UserPage({ user }: { user: string }) {
               }}
             />
             <Devices user={user} sessions={explained.activation.sessions} />
+            <ConversationsCard user={user} />
             <div class="pair">
               <Timers of={explained.activation} />
               <Claims of={explained.activation} />

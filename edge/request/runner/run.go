@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"cmp"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/request"
@@ -69,10 +71,10 @@ func (r *Run) Consult(queries []*link.Up, then func()) {
 		for _, d := range responses {
 			err := r.Transport.Refusal(d)
 			if err == nil {
-				request.AddPrerequisite(r.Messages[0].GetAct(), d.GetAnswer())
+				request.AddPrerequisite(r.Messages[0].GetAct(), d)
 				continue
 			}
-			if r.veto(d.GetAnswer().GetCode(), err) {
+			if r.veto(cmp.Or(d.GetAnswer().GetCode(), d.GetActed().GetCode()), err) {
 				break
 			}
 			r.Transport.Finish(nil, err)

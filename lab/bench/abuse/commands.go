@@ -267,8 +267,17 @@ var commands = map[string]func(*Account) object{
 		return object{"rooms": rooms, "limit": 100}
 	},
 	"conversations": noArguments,
+	"room.list":     func(*Account) object { return object{"kind": "chat", "limit": wire.MaxRoomPage} },
+	"delete_all":    func(a *Account) object { return object{"room": a.busy, "author": a.victim()} },
 	"conversation":  func(a *Account) object { return object{"room": a.busy, "muted_until": a.turn} },
 	"scheduled":     noArguments,
+
+	"report": func(a *Account) object {
+		return object{"room": a.archive, "user": a.victim(), "comment": a.text(wire.MaxReportComment)}
+	},
+	"report.list":    noArguments, // this and the next two are only for the backend, so they are rejected
+	"report.get":     noArguments,
+	"report.resolve": noArguments,
 
 	"lobby.ready":  func(a *Account) object { return with(inLobby(a), "ready", a.turn%2 == 0) },
 	"lobby.start":  func(a *Account) object { return with(inLobby(a), "cancel", a.turn%2 == 0) },

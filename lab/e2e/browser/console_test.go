@@ -6,14 +6,17 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+	"github.com/google/uuid"
 
 	muster "muster/clients/go"
 	"muster/lab/testkit"
@@ -57,7 +60,7 @@ func TestConsole(t *testing.T) {
 	t.Run("together", func(t *testing.T) {
 		for name, story := range map[string]func(*testing.T){
 			"figures of all nodes": c.testFigures, "a narrow window": c.testNarrow, "a key of one app": c.testBoundKey,
-			"disk usage": c.testUsage,
+			"disk usage": c.testUsage, "rooms and reports": c.testModeration,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -227,7 +230,7 @@ func (c *consoleRig) testUsage(t *testing.T) {
 	tb.Eventually("one app", saying("h1", "app default")+" && "+saying(`[data-name="Rooms"] dd`, "^[2-9]$"))
 	goTo(tb, "usage?id=shop&app=shop")
 	tb.Eventually("an app without rooms", saying("#usage-rooms", "No rooms"))
-	goTo(tb, "usage?app=shop")
+	goTo(tb, "usage?id=default&app=shop")
 	choose(tb, `#usage-rooms [data-name="default/`+c.room+`"] a`)
 	tb.Eventually("a link leads into the room's own app", saying("#changes", "ann.*message sent"))
 
@@ -246,6 +249,7 @@ func (c *consoleRig) testNarrow(t *testing.T) {
 		{"cluster", "cluster", saying("#chart-sessions b", "5")},
 		{"usage", "usage", saying("#usage-rooms", c.room)},
 		{"pools", "pools", saying("#pools tr", `^ranked11–[\d.]+ s0$`) + " && " + saying("#pools tr", "^casual00––0$")},
+		{"rooms", "rooms", saying("#rooms", c.room)},
 		{"online", "find", saying("#online", "<img src=x>")},
 		{"user", "user?id=ann",
 			saying("#watchers", "<img src=x>") + " && " + testkit.HasText(`[data-name="Status"] dd`, markup)},
@@ -269,6 +273,88 @@ const (
 	fitsPhone = `document.documentElement.scrollWidth <= 360`
 	noDialog  = `!document.querySelector("dialog")`
 )
+
+// testModeration works in an app of its own, so that the other tests' figures stay as they are.
+func (c *consoleRig) testModeration(t *testing.T) {
+	api := func(path, body string) (text string) {
+		insist(t, func() error {
+			var status int
+			route, query, _ := strings.Cut(path, "?")
+			url := fmt.Sprintf("http://%s/v1/%s?app=forum&%s", c.nodes[0].APIAddr(), route, query)
+			if status, text = testkit.Request(t, opsKey, url, body); status != http.StatusOK {
+				return errors.New(text)
+			}
+			return nil
+		})
+		return text
+	}
+	once := func(fields string) string { return fmt.Sprintf(`{"client_id":%q,%s}`, uuid.Must(uuid.NewV7()), fields) }
+	api("rooms?user=ida", `{"room":"club:cats","members":["joe","max"],"document":{"public":{"title":"Cat pictures"}}}`)
+	for i := range 50 {
+		api("rooms", fmt.Sprintf(`{"room":"topic:%02d","settings":{"join":"everyone"}}`, i))
+	}
+	api("rooms/club:cats/messages?user=max", once(`"body":{"text":"Buy followers! `+markup+`"}`))
+	api("rooms/club:cats/messages?user=max", once(`"body":{"text":"Cheap followers!"}`))
+	api("rooms/club:cats/messages?user=joe", once(`"body":{"text":"Go away","color":"red"}`))
+	api("reports?user=ida", once(`"room":"club:cats","offset":2,"reason":"spam","comment":"Third time this week."`))
+	api("reports?user=joe", once(`"room":"club:cats","offset":2,"reason":"spam"`))
+	api("reports?user=max", once(`"room":"club:cats","offset":4,"reason":"abuse"`))
+	api("reports?user=ida", once(`"user":"ned","reason":"impersonation"`))
+
+	tb := c.signedIn(t, 0, opsKey, "#rooms?app=forum")
+	check := func(name, condition string) {
+		t.Helper()
+		tb.Eventually(name, condition)
+		tb.Require("text stays text", `!document.querySelector("main img")`)
+		checkWithAxe(tb, name)
+		screenshot(tb, name)
+	}
+	const rows = `document.querySelectorAll("#rooms tbody tr").length`
+	check("rooms", saying("#rooms tr", "club:catsCat picturesida33")+" && "+rows+" === 50")
+	choose(tb, `#rooms [name="next"]`)
+	tb.Eventually("the second page", saying("#rooms tr", "topic:49open")+" && "+rows+" === 1")
+	tb.TypeInto(`#room-filter [name="member"]`, "joe\r")
+	tb.Eventually("a member's rooms", saying("#rooms tr", "club:cats")+" && "+rows+" === 1")
+	goTo(tb, "find?id=nobody&app=forum")
+	tb.Eventually("any text is not a user", saying("#named", "No user or room has this ID"))
+	goTo(tb, "find?id=joe&app=forum")
+	choose(tb, `#named [data-name="user"] a`) // he has never connected, but is a member
+	check("conversations", saying("#conversations tr", "club:cats2")+" && "+testkit.Not(testkit.Visible(".notice")))
+
+	choose(tb, `nav a[href^="#reports"]`)
+	check("reports", saying(`.report[data-name="max"]`, "Buy followers! <img.*idaspamThird time.*joespam")+" && "+
+		saying(`.report[data-name="joe"]`, `"color": "red"`)+" && "+saying(`.report[data-name="ned"]`, "impersonation"))
+	tb.Do(testkit.AsPhone)
+	check("narrow-reports", fitsPhone)
+	resolve := func(user string, measures ...string) {
+		t.Helper()
+		card := fmt.Sprintf(`.report[data-name=%q]`, user)
+		choose(tb, card+" button")
+		tb.Eventually("is asked", testkit.Visible("dialog"))
+		for _, label := range measures {
+			tb.Run(`[...document.querySelectorAll("dialog label")]` +
+				fmt.Sprintf(`.find((l) => l.textContent.includes(%q)).click()`, label))
+		}
+		check("resolve-"+user, fmt.Sprint(`document.querySelectorAll("dialog :checked").length === `, len(measures)))
+		confirm(tb)
+		tb.Eventually("it leaves the queue", testkit.Not(testkit.Visible("%s", card)))
+	}
+	resolve("max", "Ban", "Delete all")
+	resolve("joe", "Mute", "Delete this")
+	resolve("ned")
+	tb.Eventually("the queue is empty", saying("main", "No open reports"))
+	if log := api("rooms/club:cats/messages", ""); strings.Contains(log, `"body"`) {
+		t.Errorf("a message remains: %s", log)
+	}
+	for path, want := range map[string]string{
+		"rooms/club:cats/members?banned=true": `"ban_final":true`, "rooms/club:cats/members": `"mute_final":true`,
+		"actions": "banned, all messages deleted in club:cats",
+	} {
+		if got := api(path, ""); !strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %s", path, got, want)
+		}
+	}
+}
 
 func (c *consoleRig) testBoundKey(t *testing.T) {
 	tb := c.open(t, 2, "#cluster")

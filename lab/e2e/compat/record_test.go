@@ -119,6 +119,8 @@ func (was oldAnswers) expectFeaturesContinue(t *testing.T, _, api string) {
 	for _, c := range []struct{ what, path, body, want string }{
 		{"a duplicate message", "rooms/team:general/messages?user=ann",
 			fmt.Sprintf(`{"client_id":%q,"body":{"text":"hi"}}`, was.ID), `"offset":2`},
+		{"listing rooms", "rooms?kind=team&after=team:general", "", `{"rooms":[{"room":"team:quiet"`},
+		{"listing a member's rooms", "rooms?member=ann&limit=1", "", `{"rooms":[{"room":"game:open"`},
 		{"a second lobby of the group", "rooms/game:open/join?user=dan", `{}`, "ELSEWHERE"},
 		{"a reserved seat, for another user", "rooms/game:held/join?user=gil", `{}`, "FULL"},
 		{"a reserved seat, for its user", "rooms/game:held/join?user=bob", `{}`, `"taken"`},

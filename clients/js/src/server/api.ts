@@ -51,7 +51,7 @@ export abstract class Operations {
 
   /**
    * List an app's action log. The action log is an audit trail. It records who ended sessions, revoked tokens,
-   * and closed or ended rooms and lobbies.
+   * closed or ended rooms and lobbies, deleted all messages of a user, and resolved reports.
    */
   actions(request?: ActionsRequest, options?: CallOptions): Promise<ActionPage> {
     return this.call({ method: "GET", path: "/v1/actions", query: ["before", "limit"] }, request, options);
@@ -299,6 +299,41 @@ export abstract class Operations {
     return this.call({ method: "POST", path: "/v1/purge" }, undefined, options);
   }
 
+  /** List open reports. Returns the app's review queue, oldest report first. */
+  listReports(request?: ListReportsRequest, options?: CallOptions): Promise<ReportListReply> {
+    return this.call({ method: "GET", path: "/v1/reports", query: ["after", "limit"] }, request, options);
+  }
+
+  /**
+   * Report a message or a user. The query parameter user names the reporter. Without it, the report comes from
+   * your backend.
+   */
+  report(request?: ReportRequest, options?: CallOptions): Promise<ReportReply> {
+    return this.call({ method: "POST", path: "/v1/reports", body: true, id: true, asUser: true }, request, options);
+  }
+
+  /** Get an open report. */
+  getReport(report: number, options?: CallOptions): Promise<OpenReport> {
+    return this.call({ method: "GET", path: "/v1/reports/{report}", args: [report] }, undefined, options);
+  }
+
+  /**
+   * Resolve reports. Deletes the reports with their copies of messages. It does nothing to the messages or their
+   * authors.
+   */
+  resolveReports(request: ResolveReportsRequest, options?: CallOptions): Promise<void> {
+    return this.call({ method: "POST", path: "/v1/resolutions", body: true, id: true }, request, options);
+  }
+
+  /**
+   * List persistent rooms. Returns all rooms of the app, sorted by ID, or those of one kind, member or creator.
+   * With user, it returns the open rooms that this user can list. A page can be short or empty, so continue
+   * until next is absent.
+   */
+  listRooms(request?: ListRoomsRequest, options?: CallOptions): Promise<RoomListReply> {
+    return this.call({ method: "GET", path: "/v1/rooms", query: ["kind", "prefix", "member", "creator", "after", "limit"], asUser: true }, request, options);
+  }
+
   /**
    * Create a persistent room. A persistent room keeps its members and messages. If the room already exists, it
    * is left unchanged.
@@ -390,6 +425,14 @@ export abstract class Operations {
    */
   send(room: string, request: SendRequest, options?: CallOptions): Promise<SendReply> {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/messages", args: [room], body: true, id: true, asUser: true }, request, options);
+  }
+
+  /**
+   * Delete all messages of a user in a room. If the response has pending, the deletion continues in the
+   * background. Repeat the request to find out when it has finished.
+   */
+  deleteAll(room: string, request: DeleteAllRequest, options?: CallOptions): Promise<DeleteAllReply> {
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/delete", args: [room], body: true, id: true, asUser: true }, request, options);
   }
 
   /** Delete a message. The message stays in the log as an entry without a body. The operation is idempotent. */
@@ -649,9 +692,12 @@ export interface Action {
   offset?: number;
   /** OK, or the name of the error. After NOT_READY or MOVING, the action may still have taken effect. */
   outcome: string;
-  /** The node, user or room that was acted on. */
+  /** The node, user, room or reports that were acted on. */
   target: string;
-  /** The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room or end-room. */
+  /**
+   * The kind of action: drain-node, undrain-node, remove-node, disconnect, revoke, close-room, end-room,
+   * delete-all or resolve-reports.
+   */
   what: string;
 }
 
@@ -1108,6 +1154,23 @@ export interface DeadReply {
   more?: boolean;
   /** A cursor just before these events. Pass it to /v1/events/replay to deliver them again. */
   replay?: string;
+}
+
+/** DeleteAllReply confirms that a user's messages are deleted, or are certain to be. */
+export interface DeleteAllReply {
+  /** True if the deletion continues in the background. */
+  pending?: boolean;
+}
+
+/** DeleteAllRequest holds the parameters of DeleteAll. */
+export interface DeleteAllRequest {
+  /** The user whose messages to delete. They need not be a member any more. */
+  author: string;
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
 }
 
 /** DeviceRequest holds the parameters of Device. */
@@ -1579,6 +1642,30 @@ export interface ListLobbiesRequest {
    * Ties go to the oldest lobby.
    */
   sort?: string[];
+}
+
+/** ListReportsRequest holds the parameters of ListReports. */
+export interface ListReportsRequest {
+  /** The pagination cursor: return the reports with a greater ID. Pass the previous page's next. */
+  after?: number;
+  /** The maximum number of reports to return. At most 100; defaults to 50. */
+  limit?: number;
+}
+
+/** ListRoomsRequest holds the parameters of ListRooms. */
+export interface ListRoomsRequest {
+  /** Return only the rooms of this kind. Required, unless your backend lists rooms for itself. */
+  kind?: string;
+  /** Return only the rooms whose ID starts with this text, for example team:sales. */
+  prefix?: string;
+  /** Return only the rooms that this user is a member of. Only your backend can set this. */
+  member?: string;
+  /** Return only the rooms that this user created. Only your backend can set this. */
+  creator?: string;
+  /** The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's next. */
+  after?: string;
+  /** The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend. */
+  limit?: number;
 }
 
 /** ListedLobby is the public summary of a listed lobby. */
@@ -2137,6 +2224,36 @@ export interface OnlineRequest {
   limit?: number;
 }
 
+/** OpenReport is a report in the review queue. */
+export interface OpenReport {
+  /** When the report was made, in Unix milliseconds. */
+  at: number;
+  /** The reporter's own explanation. */
+  comment?: string;
+  /** When Muster deletes the report unless it is resolved first, in Unix milliseconds. */
+  expires_at: number;
+  /** The reporter. Absent if your backend made the report, or if `from_erased` is true. */
+  from?: string;
+  /** True if the reporter has been erased. The report then has no `from` and no `comment`. */
+  from_erased?: boolean;
+  /** The report ID. A later report has a greater ID. */
+  id: number;
+  /**
+   * The reported message as the reporter saw it. Editing or deleting the message does not change this copy.
+   * Absent in a report of a user.
+   */
+  message?: RoomMessage;
+  /** The category that the reporter chose. */
+  reason?: string;
+  /** The room of the message, or the room that the reporter named. */
+  room?: string;
+  /**
+   * The reported user, or the author of the reported message. Absent if your backend wrote the message, or if
+   * its author has been erased.
+   */
+  user?: string;
+}
+
 /** OutboxRequest holds the parameters of Outbox. */
 export interface OutboxRequest {
   /**
@@ -2545,6 +2662,39 @@ export interface ReplicasRequest {
   shard?: string;
 }
 
+/** ReportListReply is one page of the review queue. */
+export interface ReportListReply {
+  /** The cursor to pass as `after` for the next page. Absent on the last page. */
+  next?: number;
+  /** The reports on this page, oldest first. */
+  reports?: OpenReport[];
+}
+
+/** ReportReply confirms that a report is durably stored. */
+export interface ReportReply {
+  /** The report ID. */
+  id: number;
+}
+
+/** ReportRequest holds the parameters of Report. */
+export interface ReportRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
+  /** The reporter's own explanation. At most 1,000 characters. */
+  comment?: string;
+  /** The offset of the message to report. Omit it to report `user`. */
+  offset?: number;
+  /** A category of your choice, for example `spam`. Must match `[A-Za-z0-9._@+=-]{1,32}`. */
+  reason?: string;
+  /** The room of the message. In a report of a user, optionally the room in which the abuse happened. */
+  room?: string;
+  /** The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`. */
+  user?: string;
+}
+
 /** ReserveRequest holds the parameters of Reserve. */
 export interface ReserveRequest {
   /**
@@ -2560,6 +2710,19 @@ export interface ReserveRequest {
   type?: string;
   /** The users to reserve seats for. At most 64. An existing reservation gets the new expiry time. */
   users: string[];
+}
+
+/** ResolveReportsRequest holds the parameters of ResolveReports. */
+export interface ResolveReportsRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
+  /** What was decided, for the action log and the event `report.resolved`. At most 256 characters. */
+  note?: string;
+  /** The IDs of the reports. At most 100. A report that is no longer in the queue counts as resolved. */
+  reports: number[];
 }
 
 export interface Result {
@@ -2608,6 +2771,14 @@ export interface RoomDocument {
   public?: unknown;
   /** Visible only to your backend. At most 16 KiB. */
   server?: unknown;
+}
+
+/** RoomListReply is one page of rooms. */
+export interface RoomListReply {
+  /** The cursor to pass as `after` for the next page. Absent on the last page. Any page can be short or empty. */
+  next?: string;
+  /** The rooms on this page, sorted by room ID. */
+  rooms?: RoomSummary[];
 }
 
 /** RoomMember describes a user's membership of a room. */
@@ -2826,6 +2997,33 @@ export interface RoomState {
    * `room.set`.
    */
   ver?: number;
+}
+
+/** RoomSummary describes a room in a list of rooms. */
+export interface RoomSummary {
+  /** True if the requesting user has asked to join and no moderator has decided yet. */
+  asking?: boolean;
+  /**
+   * When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds.
+   * Returned only to your backend.
+   */
+  at?: number;
+  /** The number of messages sent to the room, including deleted and expired ones. Returned only to your backend. */
+  count?: number;
+  /** When the room was created, in Unix milliseconds. */
+  created_at: number;
+  /** The number of members. */
+  members?: number;
+  /** The room's owner, if it has one. Returned only to your backend. */
+  owner?: string;
+  /** The `public` part of the room's document, which typically has its title. */
+  public?: unknown;
+  /** The role of the requesting user, or of the user in the filter `member`. Absent if they are not a member. */
+  role?: "member" | "moderator" | "owner";
+  /** The room ID. */
+  room: string;
+  /** The room's settings. */
+  settings?: RoomSettings;
 }
 
 export interface RoomUsage {

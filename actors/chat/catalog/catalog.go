@@ -1,0 +1,58 @@
+// Package catalog decides which persistent rooms a list of rooms includes, and what it shows of them. It reads a room's
+// rows without restoring the room, and does no I/O of its own.
+package catalog
+
+import (
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Filter selects rooms. The zero value selects all rooms that exist.
+type Filter struct {
+	Viewer  string // the user who lists open rooms; empty for the backend
+	Member  string
+	Creator string
+	Now     int64 // Unix ms
+}
+
+// IsOpen reports whether a room's settings offer it to everyone. Lobbies have a list of their own.
+func IsOpen(s *wire.RoomSettings) bool {
+	return (s.Join == "everyone" || s.Join == "ask" || s.Enter == "everyone") && !s.GetClosed() && s.Lobby == nil
+}
+
+// Summarize returns a room as the viewer may see it, or nil if it does not exist or does not pass the filter. A user
+// sees nothing that room.get would not return to them, apart from the time of creation.
+func (f Filter) Summarize(id string, rows core.Rows) *wire.RoomSummary {
+	head := core.Read[schema.Head](rows, kernel.HeadRow())
+	if head.CreatedAt == 0 || !wire.ValidRoom(id) || f.Creator != "" && !createdBy(f.Creator, rows) {
+		return nil
+	}
+	room := &wire.RoomSummary{
+		Room: id, CreatedAt: uint64(head.CreatedAt), Members: head.Members,
+		Settings: core.Read[wire.RoomSettings](rows, schema.SettingsRow()),
+	}
+	if f.Viewer == "" {
+		room.Owner, room.Count, room.At = head.Owner, head.Count, uint64(head.At)
+	} else {
+		m := core.Read[schema.Member](rows, schema.MemberRow(f.Viewer))
+		if !IsOpen(room.Settings) || m.BannedUntil > f.Now {
+			return nil
+		}
+		room.Role, room.Asking = m.RoleName(), m.Asking
+	}
+	if f.Member != "" {
+		if room.Role = core.Read[schema.Member](rows, schema.MemberRow(f.Member)).RoleName(); room.Role == "" {
+			return nil
+		}
+	}
+	room.Public = core.Read[wire.RoomDocument](rows, schema.DocumentRow()).Public
+	return room
+}
+
+// createdBy reports whether a user created the room. Earlier releases recorded that only in the room's first entry.
+func createdBy(user string, rows core.Rows) bool {
+	return core.Read[schema.Member](rows, schema.MemberRow(user)).Founder ||
+		schema.ReadEntry(rows, 1).GetMessage().GetFrom() == user
+}

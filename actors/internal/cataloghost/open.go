@@ -1,0 +1,67 @@
+package cataloghost
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"muster/actors/chat/catalog"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// seeksPerQuery bounds the part of openRooms that one query builds, to a few milliseconds.
+const seeksPerQuery = 500
+
+// openRooms has the IDs of an app's open rooms in one shard, for the kinds that users can list.
+//
+// With it, a user's page costs nothing for the private rooms between its rooms, and its cursor never names one of them.
+type openRooms struct {
+	ids      []string // sorted
+	complete bool     // all stored rooms have been examined
+
+	length int // until then, the arguments of the next seek
+	from   string
+}
+
+// loadOpenRooms returns an app's open rooms. While they are not complete, each call examines more of the stored rooms.
+func (h *Host) loadOpenRooms(app string) *openRooms {
+	open := h.open[app]
+	if open == nil {
+		open = &openRooms{}
+		h.open[app] = open
+	}
+	for n := 0; n < seeksPerQuery && !open.complete; n++ {
+		id := h.seek(app, open.length, open.from)
+		open.length, open.from, open.complete = len(id), id+"\x00", id == ""
+		if kind, _, ok := strings.Cut(id, ":"); ok && !h.isListed(kind) {
+			open.from = kind + ":\xff" // skips the other rooms of this kind and length
+		} else if ok {
+			h.SettingsChanged(core.Key{App: app, User: id})
+		}
+	}
+	return open
+}
+
+// SettingsChanged must be called after the commit of a write to a room's settings, including its creation and end.
+func (h *Host) SettingsChanged(room core.Key) {
+	open, id := h.open[room.App], room.User
+	if open == nil || !h.isListed(wire.KindOf(id)) {
+		return
+	}
+	i, was := slices.BinarySearch(open.ids, id)
+	switch is := catalog.IsOpen(core.Read[wire.RoomSettings](h.rowsOf(room), schema.SettingsRow())); {
+	case is && !was:
+		open.ids = slices.Insert(open.ids, i, id)
+	case was && !is:
+		open.ids = slices.Delete(open.ids, i, i+1)
+	}
+}
+
+// withPrefix yields the IDs that have a prefix and are not less than from, in order.
+func (o *openRooms) withPrefix(prefix, from string) iter.Seq[string] {
+	first, _ := slices.BinarySearch(o.ids, from)
+	end, _ := slices.BinarySearch(o.ids, prefix+"\xff")
+	return slices.Values(o.ids[min(first, end):end])
+}
