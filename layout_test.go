@@ -41,7 +41,7 @@ var rules = map[string]rule{
 		module: []string{
 			"actors/chat", "actors/conversations", "actors/core", "actors/directory", "actors/erasure", "actors/kernel",
 			"actors/link", "actors/lobby/seating", "actors/match", "actors/notify", "actors/presence", "actors/row",
-			"actors/reports", "clients/wire",
+			"actors/reports", "actors/files", "clients/wire",
 		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
@@ -49,16 +49,24 @@ var rules = map[string]rule{
 		module:     []string{"actors/core"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
+	"actors/files": {
+		module:     []string{"actors/core", "actors/kernel", "actors/link", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	"actors/notify": {
 		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/chat": {
-		module:     []string{"actors/core", "actors/kernel", "actors/chat", "actors/notify", "clients/wire"},
+		module: []string{
+			"actors/core", "actors/kernel", "actors/chat", "actors/files", "actors/notify", "clients/wire",
+		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/conversations": {
-		module:     []string{"actors/core", "actors/kernel", "actors/chat", "clients/wire", "node/config"},
+		module: []string{
+			"actors/core", "actors/kernel", "actors/chat", "actors/files", "clients/wire", "node/config",
+		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/reports": {
@@ -156,6 +164,13 @@ var rules = map[string]rule{
 		},
 	},
 	"edge/webpush/pushtest": {},
+	"edge/filestore": {
+		module: []string{"actors/link", "clients/wire"},
+		thirdParty: []string{ // only the signer, which knows no default endpoint or credentials
+			"github.com/aws/aws-sdk-go-v2/aws", "github.com/prometheus/client_golang", "golang.org/x/sync",
+			"golang.org/x/time/rate",
+		},
+	},
 	"edge/pusher": {
 		module:     []string{"actors/link", "clients/wire", "edge"},
 		thirdParty: []string{"github.com/prometheus/client_golang", "golang.org/x/sync", "golang.org/x/time/rate"},
@@ -247,7 +262,7 @@ var rules = map[string]rule{
 	},
 	"lab/testkit": {
 		module:     []string{"lab/loopback", "node", "persistence", "edge/auth", "edge/webpush/pushtest"},
-		thirdParty: []string{"github.com/chromedp", "github.com/coder/websocket"},
+		thirdParty: []string{"github.com/chromedp", "github.com/coder/websocket", "github.com/aws/aws-sdk-go-v2/aws"},
 	},
 	"cmd/muster": {
 		module: []string{
@@ -396,6 +411,7 @@ func pure(dir string) bool {
 	return allowed(dir, []string{
 		"actors/core", "actors/kernel", "actors/presence", "actors/occupancy", "actors/chat", "actors/conversations",
 		"actors/notify", "actors/lobby", "actors/directory", "actors/match", "actors/erasure", "actors/reports",
+		"actors/files",
 	}) || dir == "edge/request"
 }
 

@@ -62,3 +62,14 @@ fetch() { # PACKAGE...
 
 unpack proxies nginx haproxy caddy
 unpack prometheus prometheus
+
+# The S3 server for the tests of attachments, which Debian does not have.
+if [ ! -x bin/seaweedfs/bin/weed ]; then
+  command -v micromamba >/dev/null 2>&1 || {
+    echo "make test needs SeaweedFS. Install micromamba, which then gets it from conda-forge," \
+      "or put the program weed at bin/seaweedfs/bin/weed" >&2
+    exit 1
+  }
+  rm -rf bin/seaweedfs
+  micromamba create --quiet --yes --prefix "$PWD/bin/seaweedfs" --channel conda-forge seaweedfs
+fi

@@ -25,7 +25,7 @@ func commandNeed(c *wire.Command) shard.DiskNeed {
 		return matchhost.DiskNeed(c)
 	case wire.CommandSpec_REPORTS:
 		return reportshost.DiskNeed(c)
-	case wire.CommandSpec_SEATS:
+	case wire.CommandSpec_SEATS, wire.CommandSpec_FILES:
 		return shard.DeclaredNeed(c)
 	}
 	return lobbyhost.DiskNeed("team:a", c)
@@ -35,13 +35,13 @@ func commandNeed(c *wire.Command) shard.DiskNeed {
 func TestEveryCommandIsClassified(t *testing.T) {
 	for want, commands := range map[shard.DiskNeed]string{
 		shard.NeedsNothing: `history room.get room.members conversations cast receipts ack lobby.mine lobby.token read
-			queue.status report.list report.get`,
+			queue.status report.list report.get download`,
 		shard.NeedsReserve: `room.end delete room.remove room.quit room.mute queue.leave queue.release scheduled
 			room.set={"settings":{"keep_bytes":1048576}} scheduled={"client_id":"1","cancel":true} react={"end":true}
 			lobby.invite={"end":true} lobby.reserve={"end":true} room.add={"role":"member"} delete_all report.resolve`,
 		shard.NeedsSpace: `room.create send edit append react room.join room.add conversation read={"offset":1}
 			room.set={"document":{}} scheduled={"client_id":"1"} lobby.ready lobby.start lobby.owner lobby.server
-			lobby.seat lobby.invite lobby.reserve queue.join queue.claim queue.commit report`,
+			lobby.seat lobby.invite lobby.reserve queue.join queue.claim queue.commit report upload`,
 	} {
 		for command := range strings.FieldsSeq(commands) {
 			name, body, _ := strings.Cut(command+"={}", "=")

@@ -10,11 +10,13 @@ import (
 
 	"muster/actors/chat/locks"
 	"muster/actors/conversations"
+	"muster/actors/files"
 	"muster/actors/internal/cataloghost"
 	"muster/actors/internal/chathost"
 	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/directoryhost"
 	"muster/actors/internal/erasurehost"
+	"muster/actors/internal/fileshost"
 	"muster/actors/internal/lobbyhost"
 	"muster/actors/internal/matchhost"
 	"muster/actors/internal/notifyhost"
@@ -61,6 +63,12 @@ type Config struct {
 	Pools map[string]*match.Pool
 	// Launch requests a game server for a lobby, and is called again until the command lobby.server provides one.
 	Launch func(app string, lobby *wire.RoomState)
+
+	// FileQuotas bound the attachments of each user.
+	FileQuotas files.Quotas
+	// DeleteFiles deletes objects from the file store, in order. It calls done at most once, from any goroutine, with
+	// the number that it deleted before the first failure. By default all deletions fail, and so stay pending.
+	DeleteFiles func(keys []string, done func(succeeded int))
 
 	// Channels enables the channels of the Pusher protocol, and ChannelWebhooks selects their webhook events.
 	Channels        bool
@@ -123,18 +131,25 @@ func New(cfg Config) (_ *Node, err error) {
 
 	erasureConfig := &erasurehost.Config{Push: cfg.Push, Upgraded: n.upgraded}
 
+	filesConfig := &fileshost.Config{
+		Quotas: cfg.FileQuotas, Delete: cfg.DeleteFiles, Node: func() *shard.Node { return n.Node }}
+	if filesConfig.Delete == nil {
+		filesConfig.Delete = func(_ []string, done func(int)) { done(0) }
+	}
+
 	// Hooks run in the order of registration.
 	n.Node, err = shard.NewNode(cfg.Config, func(s *shard.Shard) {
 		users := presencehost.New(s, userConfig, erasurehost.New(s, erasureConfig))
 		rooms := occupancyhost.New(s, roomConfig, users)
-		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms,
+		chats := chathost.New(s, chatConfig, rooms)
+		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms, Chat: chats,
 			Catalog:   cataloghost.New(s, cfg.ListedRooms),
-			Chat:      chathost.New(s, chatConfig, rooms),
 			Directory: directoryhost.New(s, cfg.RoomDefaults, cfg.RoomLocks, &stats.ListStats)})
 		conversationshost.Register(s, quotas, users, rooms)
 		notifyhost.Register(s, users, cfg.Push, n.pushReady)
 		matchhost.Register(s, matchConfig, users)
 		reportshost.Register(s, reportLimits, users.Erasures())
+		fileshost.Register(s, filesConfig, chats, users.Erasures())
 		n.users[s.ID], n.rooms[s.ID], stats.Stats = users, rooms, s.Stats
 	})
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"muster/actors/tracing"
 	"muster/edge/auth"
 	"muster/edge/hub"
+	"muster/edge/request"
 	"muster/edge/request/runner"
 	"muster/node/config"
 )
@@ -39,6 +40,7 @@ type Config struct {
 
 	Subscription func(token string) error // validates a browser's Web Push subscription; nil disables Web Push
 	GameSecrets  []string                 // from which the keys of join tokens are derived; see package pass
+	Files        request.FileStore        // nil disables attachments
 
 	Hubs       int  // a power of two up to 16 [GOMAXPROCS rounded down]
 	SendBuffer int  // SO_SNDBUF in bytes [32 KiB]

@@ -64,7 +64,7 @@ func New(cfg Config) (*Edge, error) {
 	e.sessions = session.New(session.Config{
 		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, AnyUser: cfg.AnyUser, ClientRooms: cfg.ClientRooms,
 		Check: cfg.Check, Subscription: cfg.Subscription, MaxWatches: cfg.MaxWatches, PingInterval: cfg.PingInterval,
-		IdleAfter: cfg.IdleAfter, AttachTimeout: cfg.AttachTimeout, Log: cfg.Log, Tracer: cfg.Tracer,
+		IdleAfter: cfg.IdleAfter, AttachTimeout: cfg.AttachTimeout, Files: cfg.Files, Log: cfg.Log, Tracer: cfg.Tracer,
 	}, e.hubs, *f)
 
 	for i, h := range e.hubs.Hubs { // announcements list the features in this order

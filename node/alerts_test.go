@@ -64,6 +64,7 @@ var sicknesses = map[string][]series{
 	"MusterConnectionsRefused": {{"muster_refused_connections_total": rises}},
 	"MusterWebhookBehind":      {{"muster_hooks_lag_seconds": "300x20 301x20"}},
 	"MusterWebPushBehind":      {{"muster_webpush_lag_seconds": "300x20 301x20"}},
+	"MusterFileStoreFailing":   {{`muster_files_operations_total{outcome="error"}`: rises}},
 	"MusterLogDropped":         {{"muster_log_dropped_total": rises}},
 	"MusterGhosts":             {{"muster_audit_findings": "0x10 1x30"}},
 	"MusterDataLost":           {{"muster_core_resume_ahead_total": turnsOn}},

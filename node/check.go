@@ -106,6 +106,9 @@ func (c *Config) checkValues() error {
 	if err := c.checkWebPush(); err != nil {
 		return err
 	}
+	if err := c.checkFiles(); err != nil {
+		return err
+	}
 	if err := c.checkPusher(); err != nil {
 		return err
 	}

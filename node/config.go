@@ -84,6 +84,15 @@ type Config struct {
 	WebPushCA      string        `name:"webpush-ca" topic:"push" default:"" help:"PEM file with the CA certificates to trust for --webpush-hosts, instead of the system's."`
 	WebPushTTL     time.Duration `name:"webpush-ttl" topic:"push" default:"24h" min:"0s" max:"28d" help:"How long a push service keeps a notification for a browser that is offline. With 0s, it is delivered immediately or dropped."`
 
+	FileStore        string `name:"file-store" topic:"files" default:"" help:"URL of the S3-compatible bucket for attachments, such as https://s3.example/bucket, or off to disable them. Without it, a standalone node keeps files in its data directory, and a cluster has no attachments."`
+	FileRegion       string `name:"file-region" topic:"files" default:"us-east-1" help:"Region of the bucket."`
+	FileAccessKey    string `name:"file-access-key" topic:"files" default:"" help:"ID of the access key for the bucket."`
+	FileSecretKey    string `name:"file-secret-key" topic:"files" default:"" secret:"true" help:"Secret of the access key for the bucket."`
+	FilePublicURL    string `name:"file-public-url" topic:"files" default:"" help:"URL at which clients reach the bucket, if it differs from --file-store. Without a bucket, it is the node's public URL, which makes file URLs absolute."`
+	MaxFileSize      string `name:"max-file-size" topic:"files" default:"100MiB" help:"Maximum size of a file that a client uploads, at most 5GiB."`
+	MaxUserFiles     int    `name:"max-user-files" topic:"files" default:"100000" min:"1" max:"1000000000" help:"Maximum number of stored files that one user's clients have uploaded, in all rooms together."`
+	MaxUserFileBytes string `name:"max-user-file-bytes" topic:"files" default:"10GiB" help:"Maximum total size of the stored files that one user's clients have uploaded."`
+
 	Pusher              bool     `name:"pusher" topic:"pusher" default:"false" help:"Also serve the Pusher Channels protocol (WebSocket and HTTP API) on the --listen address. Enable it on all nodes or on none."`
 	PusherAppID         string   `name:"pusher-app-id" topic:"pusher" default:"1" help:"Pusher app ID. Digits only."`
 	PusherKey           string   `name:"pusher-key" topic:"pusher" default:"" help:"Pusher app key, which is public. With --dev, the default is \"dev\"."`

@@ -57,6 +57,7 @@ func (n *Node) startHTTP(ctx context.Context) error {
 		Caller: n.edge, Keys: apiKeys, Ready: n.notReady, AnyUser: n.anyUser, Version: n.cfg.Version, Log: n.log,
 		Gatherer: n.registry, Registerer: n.registry, Hooks: n.replayer(), Operators: n.OperatorCalls,
 		Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret, Actions: n.actions, Tracer: n.tracer,
+		Files: n.fileStore(),
 	})
 	if err != nil {
 		return Fault(err)
@@ -75,7 +76,7 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	api.Health(front, n.notReady)
 	n.calls.PublishKeys(front)
 	if n.cfg.Dev { // whoever asks gets a token
-		front.Handle("/", demo.Handler(demo.Options{Token: n.Token}))
+		front.Handle("/", demo.Handler(demo.Options{Token: n.Token, FileOrigin: n.cfg.fileOrigin()}))
 	}
 	proxies, err := listen.ParseProxies(n.cfg.TrustedProxy)
 	if err != nil {
@@ -95,9 +96,9 @@ func (n *Node) startHTTP(ctx context.Context) error {
 		n.serving.Go(f.Serve)
 	}
 	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { front.ServeHTTP(w, api.PlainPath(r)) })
-	n.serve(ctx, proxies.Handler(plain), n.quotas.Clients, clients, n.certificate)
+	n.serve(ctx, proxies.Handler(n.withFiles(plain)), n.quotas.Clients, clients, n.certificate)
 	n.serving.Go(func() { n.actions.Run(ctx) })
-	calls := console.Beside(n.calls)
+	calls := n.withFiles(console.Beside(n.calls))
 	if n.cfg.Pprof {
 		calls = withPprof(calls, apiKeys)
 	}

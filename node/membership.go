@@ -77,7 +77,7 @@ func (n *Node) startMembers(store *persistence.Store) (err error) {
 		Expect: c.Expect, Secrets: c.Secrets, CA: c.ca, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
 		Counters: n.tellCounters, Wire: n.cfg.wire(), Records: n.cfg.Records(), Written: n.written,
 		AnyUser: n.cfg.Newer >= 0, Fatal: n.cannotBelong, Backups: n.backupStore, Replay: n.replayHere,
-		Quota: n.quotas.Cluster,
+		Quota: n.quotas.Cluster, Files: c.hasBucket(),
 	})
 	return Fault(err)
 }

@@ -25,6 +25,7 @@ import (
 	"muster/edge/api"
 	"muster/edge/auth"
 	"muster/edge/demo"
+	"muster/edge/filestore"
 	"muster/edge/hooks"
 	"muster/edge/listen"
 	"muster/edge/pusher"
@@ -67,8 +68,9 @@ type Node struct {
 	webPush  *webpush.Sender   // nil: none
 	feeds    []*hooks.Feed     // of these two, and of pusherWebhook
 	checker  *hooks.Checker
-	launcher *launcher       // nil: none
-	audience *hooks.Audience // nil: contacts are kept here
+	launcher *launcher        // nil: none
+	audience *hooks.Audience  // nil: contacts are kept here
+	files    *filestore.Store // nil: attachments are off
 	calls    *api.API
 	actions  *actions.Log
 
@@ -123,6 +125,9 @@ func (n *Node) open(start, ctx context.Context) error {
 		return err
 	}
 	if err := n.openNode(start); err != nil {
+		return err
+	}
+	if err := n.openFiles(); err != nil {
 		return err
 	}
 	if err := n.startCore(); err != nil {
@@ -263,6 +268,7 @@ func (n *Node) startCore() error {
 	if cfg.Audit, err = n.openAudit(); err != nil {
 		return err
 	}
+	n.configureFiles(&cfg)
 	core, err := actors.New(cfg)
 	if err != nil {
 		return err
@@ -300,8 +306,7 @@ func (n *Node) edgeConfig() edge.Config {
 		ClientRooms: n.cfg.ClientRooms, PingInterval: n.cfg.Ping, PongTimeout: n.cfg.Pong, IdleAfter: n.cfg.AwayAfter,
 		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge,
 		Processors: n.cfg.Processors, Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret,
-		Clock: n.clock.Now,
-		Log:   n.log, Tracer: n.tracer,
+		Files: n.fileStore(), Clock: n.clock.Now, Log: n.log, Tracer: n.tracer,
 	}
 }
 
@@ -424,6 +429,9 @@ func (n *Node) shut() {
 	}
 	if n.pusherWebhook != nil {
 		n.pusherWebhook.Close()
+	}
+	if n.files != nil {
+		n.files.Close()
 	}
 	n.flush()
 	if n.members != nil {

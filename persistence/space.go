@@ -32,15 +32,28 @@ func (s *Store) FreeSpace() (free uint64, low bool) {
 	if err != nil {
 		return math.MaxUint64, false
 	}
-	reserve := uint64(s.o.Reserve)
-	if s.o.Reserve == 0 {
-		reserve = max(lowBytes, min(u.TotalBytes/lowPart, lowEnough))
-	}
+	reserve := s.reserve(u.TotalBytes)
 	low = u.AvailBytes < reserve
 	if !low && !s.readOnly && u.AvailBytes-reserve > uint64(max(0, s.o.Ballast)) {
 		s.holdBallast()
 	}
 	return u.AvailBytes, low
+}
+
+// SpareSpace returns how many bytes can still be written to the disk before it is low. It is negative on a low disk.
+func (s *Store) SpareSpace() int64 {
+	u, err := s.fs.GetDiskUsage(s.dir)
+	if err != nil {
+		return math.MaxInt64
+	}
+	return int64(u.AvailBytes) - int64(s.reserve(u.TotalBytes))
+}
+
+func (s *Store) reserve(diskSize uint64) uint64 {
+	if s.o.Reserve != 0 {
+		return uint64(s.o.Reserve)
+	}
+	return max(lowBytes, min(diskSize/lowPart, lowEnough))
 }
 
 // Release deletes the ballast, so that a full disk takes a few more writes. It returns

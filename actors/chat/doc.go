@@ -30,7 +30,7 @@
 //	state.go, history/          returning state and history
 //	send.go, edit.go            sending, editing and deleting messages, also in bulk
 //	react.go, stream.go         reactions; streamed messages
-//	cast.go                     transient data
+//	cast.go, files.go           transient data; attachments
 //	members.go                  how membership changes
 //	join.go, moderate.go        the commands that change it
 //	settings.go, document/      settings and the document

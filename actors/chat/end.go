@@ -8,6 +8,7 @@ import (
 
 	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -62,6 +63,9 @@ func (s *Step) End() {
 	if s.extended() {
 		s.ext.End()
 	}
+	if !s.room.isDirect() { // a direct room ends only if its first message is rejected, which must change nothing
+		s.Env.Unsent.DropAll(&s.Out, s.Now)
+	}
 	ephemeral, reserved := h.Ephemeral, reservedUntil(s)
 	s.room.reset()
 	h.EndedAt, h.Ephemeral, h.ReservedUntil, s.Effects.RevokedAll = s.Now, ephemeral, reserved, true
@@ -97,8 +101,8 @@ func (s *Step) Discard() {
 	s.releaseMembers()
 }
 
-// releaseMembers deletes the next batch of an ended room's members and notifies their lists. When none are left and the
-// ID's reservation is over, it deletes the head.
+// releaseMembers deletes the next batch of an ended room's members and files, and notifies the members' lists. When
+// none are left and the ID's reservation is over, it deletes the head.
 func (s *Step) releaseMembers() {
 	n := 0
 	for at, m := range schema.ScanMembers(s.Rows, "") {
@@ -113,12 +117,13 @@ func (s *Step) releaseMembers() {
 			break
 		}
 	}
+	moreFiles := files.DeleteSent(&s.Out, s.room.id, s.Rows)
 	free := s.head.EndedAt + reservedFor.Milliseconds()
 	if s.head.Ephemeral {
 		free = s.head.EndedAt + ephemeralFor
 	}
 	switch free = max(free, s.head.ReservedUntil); {
-	case n == listsPerStep:
+	case n == listsPerStep || moreFiles:
 		s.head.MaintenanceAt = s.Now + 1
 	case free == wire.NoEnd:
 		s.head.MaintenanceAt = 0

@@ -52,6 +52,7 @@ func (s *Step) eraseUser(user string, bodies bool) {
 			deleted := e.Message.Deleted || e.Message.Body != ""
 			s.replaceContent(e, &wire.RoomMessage{Deleted: deleted, EditedAt: e.Message.EditedAt})
 		} else {
+			disownFiles(s, e)
 			s.Write(schema.EntryRow(m.LastEntry), e)
 		}
 		return e.Previous

@@ -47,7 +47,8 @@ func (s *Step) handleMessage() kernel.Reply {
 // An actor message arrives exactly once, so no deduplication is needed.
 func (s *Step) sendScheduled(m *schema.Scheduled) {
 	user, r := s.In.From, s.room.rejectUnknown()
-	s.In, s.Env = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}, &Env{Push: s.Env.Push}
+	s.In = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}
+	s.Env = &Env{Push: s.Env.Push, Unsent: s.Env.Unsent}
 	if me := s.Member(user); Participants(s, me) {
 		r = s.postMessage(me, m.Message.Send)
 	}

@@ -6,6 +6,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
+	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -25,6 +26,9 @@ func handleSend(s *Step, me *schema.Member, m *wire.Send) kernel.Reply {
 	case peer != "" && m.ReplyTo > s.head.Offset: // a rejected message must not open the room
 		return rejectNoMessage("send.reply_to")
 	case peer != "":
+		if _, r := findUploads(s, m); !r.OK() {
+			return r
+		}
 		return s.openDirectRoom(peer)
 	}
 	return s.postMessage(me, m)
@@ -33,6 +37,10 @@ func handleSend(s *Step, me *schema.Member, m *wire.Send) kernel.Reply {
 // postMessage checks and appends a new message.
 func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	if r := s.checkMessage(me, m); !r.OK() {
+		return r
+	}
+	uploads, r := findUploads(s, m)
+	if !r.OK() {
 		return r
 	}
 	blocked, known := s.isBlocked(me)
@@ -59,9 +67,11 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 			mentions = append(mentions, user)
 		}
 	}
-	r := s.appendMessage(me, &wire.RoomMessage{
+	r = s.appendMessage(me, &wire.RoomMessage{
 		ClientId: m.ClientId, Body: m.Body, ReplyTo: m.ReplyTo, Mentions: mentions, Preview: m.Preview, Open: m.Open,
+		Files: files.Attachments(uploads),
 	}, onlyFor)
+	attachFiles(s, h.Offset, uploads)
 	if m.Open {
 		h.Streams = append(h.Streams, &schema.Stream{
 			Offset: h.Offset, EndsAt: s.Now + limits.StreamSilence.Milliseconds(), Author: streamAuthor(s),

@@ -11,6 +11,7 @@ import (
 	"muster/actors/chat/receipts"
 	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -24,6 +25,7 @@ type Env struct {
 	Defaults  *wire.RoomSettings // the default settings for the room's kind
 	Locked    locks.Set          // the settings of that kind that clients cannot choose
 	Push      bool               // push notifications are enabled
+	Unsent    files.Unsent       // the room's uploads
 
 	NamedUsers       int    // the limit of Member.Named; 0 for none
 	RoomsExhausted   bool   // the caller's clients may create no more rooms
@@ -37,6 +39,7 @@ type Effects struct {
 	Revoked    []string            // users who may have lost access to the room
 	RevokedAll bool                // any occupant may have lost access
 	Index      []IndexEntry        // changes to the erasure index, to commit with the writes
+	Uploads    []core.Put          // changes to the rows of the room's uploads actor, to commit with the writes
 	Forgotten  bool                // an ephemeral lobby has deleted its last row
 }
 

@@ -13,6 +13,7 @@ import (
 	"muster/actors/chat"
 	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -113,6 +114,7 @@ func (s *schedule) handleSend(in *kernel.Input) kernel.Reply {
 		record.At, record.Digest = s.now, in.Digest
 		s.out.Writes = append(s.out.Writes, core.Put{Row: row, Value: record})
 		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: m}, Backend: in.Backend})
+		files.HoldFor(s.out, m, false)
 	}
 	reply := &wire.SendReply{ClientId: m.ClientId, At: uint64(record.At)}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Send{Send: reply}}}
@@ -135,12 +137,14 @@ func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
 	default:
 		send := s.messages[i].Message.Send
 		if s.remove(s.messages[i]); m.Cancel {
+			files.HoldFor(s.out, send, true)
 			break
 		}
 		if send.Due = cmp.Or(m.Due, send.Due); m.Body != "" {
 			send.Body, send.Preview = m.Body, m.Preview
 		}
 		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send}, Backend: in.Backend})
+		files.HoldFor(s.out, send, false)
 		s.sortByDue()
 	}
 	return s.page(m)

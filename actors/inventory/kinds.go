@@ -9,6 +9,7 @@ import (
 	"muster/actors/conversations"
 	"muster/actors/directory"
 	"muster/actors/erasure"
+	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/lobby/seating"
@@ -62,6 +63,8 @@ var (
 	SenderFloor = &Kind{Name: "sender floor", Place: user('s'), Erasure: WithOwner | Swept, Names: "$owner $key"}
 	PushNote    = &Kind{Name: "held push", Place: durable(notify.NotifierKind, 'n'), Value: &notify.Note{},
 		Erasure: WithOwner | Swept, Names: "$owner from"}
+	Upload = &Kind{Name: "unsent file", Place: durable(files.UploadsKind, files.OfUpload), Value: &files.Upload{},
+		Erasure: Swept, Names: "user", Export: "user"}
 	Dedupe = &Kind{Name: "dedupe", Place: section('k'), Erasure: WithOwner | Swept, Names: "$owner $key"}
 	Expiry = &Kind{Name: "expiry", Place: section('x'), Erasure: Swept, Names: "$owner"}
 	Event  = &Kind{Name: "event", Place: section('v'), Value: &row.Event{}, Erasure: Swept,
@@ -144,6 +147,17 @@ var Kinds = []*Kind{
 	{Name: "report quota", Place: durable(reports.Queues.Name, reports.OfQuota), Value: &wire.Empty{},
 		Erasure: Anonymous},
 	Report,
+
+	// Attachments. An account's ID is a hash of its user's.
+	Upload,
+	{Name: "sent files", Place: room(files.OfSent), Value: &files.Objects{}, Erasure: ByActor},
+	{Name: "uploads", Place: durable(files.UploadsKind, kernel.OfHead), Value: &files.Head{}, Erasure: Anonymous},
+	{Name: "upload timer", Place: durable(files.TimersKind, files.OfTimer), Value: &wire.Empty{}, Erasure: Anonymous},
+	{Name: "upload expiry", Place: durable(files.UploadsKind, files.OfExpiry), Value: &wire.Empty{},
+		Erasure: Anonymous},
+	{Name: "file deletion", Place: durable(files.UploadsKind, files.OfDeletion), Value: &files.Object{},
+		Erasure: Anonymous},
+	{Name: "file account", Place: durable(files.AccountKind, kernel.OfHead), Value: &files.Usage{}, Erasure: Anonymous},
 
 	// Finding lobbies and matches.
 	{Name: "lobby code", Place: durable("code", kernel.OfHead), Value: &seating.CodeHolder{}, Erasure: Anonymous},

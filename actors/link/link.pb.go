@@ -7935,6 +7935,7 @@ type Ask struct {
 	//	*Ask_Trigger
 	//	*Ask_Erased
 	//	*Ask_Settle
+	//	*Ask_Uploads
 	//	*Ask_Lobby
 	//	*Ask_Find
 	//	*Ask_Party
@@ -8159,6 +8160,15 @@ func (x *Ask) GetSettle() *Settle {
 	return nil
 }
 
+func (x *Ask) GetUploads() *Uploads {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Uploads); ok {
+			return x.Uploads
+		}
+	}
+	return nil
+}
+
 func (x *Ask) GetLobby() string {
 	if x != nil {
 		if x, ok := x.What.(*Ask_Lobby); ok {
@@ -8303,6 +8313,10 @@ type Ask_Settle struct {
 	Settle *Settle `protobuf:"bytes,75,opt,name=settle,proto3,oneof"`
 }
 
+type Ask_Uploads struct {
+	Uploads *Uploads `protobuf:"bytes,190,opt,name=uploads,proto3,oneof"`
+}
+
 type Ask_Lobby struct {
 	Lobby string `protobuf:"bytes,31,opt,name=lobby,proto3,oneof"` // how it stands and why, as JSON
 }
@@ -8368,6 +8382,8 @@ func (*Ask_Trigger) isAsk_What() {}
 func (*Ask_Erased) isAsk_What() {}
 
 func (*Ask_Settle) isAsk_What() {}
+
+func (*Ask_Uploads) isAsk_What() {}
 
 func (*Ask_Lobby) isAsk_What() {}
 
@@ -8448,6 +8464,75 @@ func (x *RoomQuery) GetRooms() []string {
 	return nil
 }
 
+// Uploads asks a room's shard for the files that a user wants to attach to a message.
+type Uploads struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	ClientId      string                 `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"` // of the message
+	Files         []string               `protobuf:"bytes,4,rep,name=files,proto3" json:"files,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Uploads) Reset() {
+	*x = Uploads{}
+	mi := &file_actors_link_link_proto_msgTypes[78]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Uploads) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Uploads) ProtoMessage() {}
+
+func (x *Uploads) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[78]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
+func (*Uploads) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+}
+
+func (x *Uploads) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Uploads) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Uploads) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+func (x *Uploads) GetFiles() []string {
+	if x != nil {
+		return x.Files
+	}
+	return nil
+}
+
 // Relay is a question of one edge to another, or its answer. Edges have links with cores only.
 type Relay struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -8465,7 +8550,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8477,7 +8562,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8490,7 +8575,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Relay) GetEdge() string {
@@ -8578,7 +8663,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8590,7 +8675,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8603,7 +8688,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Post) GetApp() string {
@@ -8659,7 +8744,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8671,7 +8756,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8684,7 +8769,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -8716,7 +8801,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8728,7 +8813,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8741,7 +8826,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Counted) GetApp() string {
@@ -8806,7 +8891,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8818,7 +8903,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8831,7 +8916,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Bearer) GetUser() string {
@@ -8873,7 +8958,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8885,7 +8970,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8898,7 +8983,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Erased) GetUser() string {
@@ -8926,7 +9011,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8938,7 +9023,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8951,7 +9036,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -8978,7 +9063,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8990,7 +9075,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9003,7 +9088,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -9023,7 +9108,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9035,7 +9120,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9048,7 +9133,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -9077,7 +9162,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9089,7 +9174,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9102,7 +9187,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -9138,7 +9223,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9150,7 +9235,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9163,7 +9248,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Consent) GetBy() string {
@@ -9199,7 +9284,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9211,7 +9296,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9224,7 +9309,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Party) GetRoom() string {
@@ -9258,7 +9343,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9270,7 +9355,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9283,7 +9368,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Companion) GetUser() string {
@@ -9311,7 +9396,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9323,7 +9408,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9336,7 +9421,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Naming) GetUser() string {
@@ -9365,7 +9450,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9377,7 +9462,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9390,7 +9475,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -9425,7 +9510,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9437,7 +9522,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9450,7 +9535,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -9485,7 +9570,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9497,7 +9582,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9510,7 +9595,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -9545,7 +9630,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9557,7 +9642,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9570,7 +9655,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -9605,7 +9690,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9617,7 +9702,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9630,7 +9715,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -9707,7 +9792,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9719,7 +9804,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9732,7 +9817,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -9766,7 +9851,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9778,7 +9863,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9791,7 +9876,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Explain) GetUser() string {
@@ -9828,6 +9913,7 @@ type Answer struct {
 	Friends          []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
 	Viewers          *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
 	Vapid            *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
+	Files            []*wire.Attachment     `protobuf:"bytes,190,rep,name=files,proto3" json:"files,omitempty"` // uploads
 	Found            *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
 	Work             uint32                 `protobuf:"varint,41,opt,name=work,proto3" json:"work,omitempty"`                                           // what the query has cost the shard; see work.go
 	RoomsExhausted   bool                   `protobuf:"varint,42,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"` // consent: see Act
@@ -9844,7 +9930,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9856,7 +9942,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9869,7 +9955,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -9994,6 +10080,13 @@ func (x *Answer) GetViewers() *Viewers {
 func (x *Answer) GetVapid() *VapidKey {
 	if x != nil {
 		return x.Vapid
+	}
+	return nil
+}
+
+func (x *Answer) GetFiles() []*wire.Attachment {
+	if x != nil {
+		return x.Files
 	}
 	return nil
 }
@@ -10726,7 +10819,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\x8e\t\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\xc1\t\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -10748,7 +10841,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\bchannels\x18Z \x01(\v2\x19.muster.link.ChannelQueryH\x00R\bchannels\x125\n" +
 	"\atrigger\x18[ \x01(\v2\x19.muster.link.ChannelEventH\x00R\atrigger\x12-\n" +
 	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12-\n" +
-	"\x06settle\x18K \x01(\v2\x13.muster.link.SettleH\x00R\x06settle\x12\x16\n" +
+	"\x06settle\x18K \x01(\v2\x13.muster.link.SettleH\x00R\x06settle\x121\n" +
+	"\auploads\x18\xbe\x01 \x01(\v2\x14.muster.link.UploadsH\x00R\auploads\x12\x16\n" +
 	"\x05lobby\x18\x1f \x01(\tH\x00R\x05lobby\x12'\n" +
 	"\x04find\x18( \x01(\v2\x11.muster.link.FindH\x00R\x04find\x12*\n" +
 	"\x05party\x18< \x01(\v2\x12.muster.link.PartyH\x00R\x05party\x12*\n" +
@@ -10761,7 +10855,12 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\tRoomQuery\x12+\n" +
 	"\x06filter\x18\x01 \x01(\v2\x13.muster.v1.RoomListR\x06filter\x12\x16\n" +
 	"\x06viewer\x18\x02 \x01(\tR\x06viewer\x12\x14\n" +
-	"\x05rooms\x18\x03 \x03(\tR\x05rooms\"\xbe\x01\n" +
+	"\x05rooms\x18\x03 \x03(\tR\x05rooms\"d\n" +
+	"\aUploads\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\x12\x14\n" +
+	"\x05files\x18\x04 \x03(\tR\x05files\"\xbe\x01\n" +
 	"\x05Relay\x12\x12\n" +
 	"\x04edge\x18\x01 \x01(\tR\x04edge\x12\x12\n" +
 	"\x04call\x18\x02 \x01(\x04R\x04call\x12-\n" +
@@ -10858,7 +10957,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xa1\b\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xcf\b\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -10880,7 +10979,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\tunwilling\x18\x0f \x03(\tR\tunwilling\x12\x18\n" +
 	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
-	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12(\n" +
+	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12,\n" +
+	"\x05files\x18\xbe\x01 \x03(\v2\x15.muster.v1.AttachmentR\x05files\x12(\n" +
 	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x12\x12\n" +
 	"\x04work\x18) \x01(\rR\x04work\x12'\n" +
 	"\x0frooms_exhausted\x18* \x01(\bR\x0eroomsExhausted\x12+\n" +
@@ -10954,7 +11054,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 101)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 102)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                // 0: muster.link.Code
 	(Cause)(0),               // 1: muster.link.Cause
@@ -11036,39 +11136,41 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Channel)(nil),          // 77: muster.link.Channel
 	(*Ask)(nil),              // 78: muster.link.Ask
 	(*RoomQuery)(nil),        // 79: muster.link.RoomQuery
-	(*Relay)(nil),            // 80: muster.link.Relay
-	(*Post)(nil),             // 81: muster.link.Post
-	(*Census)(nil),           // 82: muster.link.Census
-	(*Counted)(nil),          // 83: muster.link.Counted
-	(*Bearer)(nil),           // 84: muster.link.Bearer
-	(*Erased)(nil),           // 85: muster.link.Erased
-	(*Settle)(nil),           // 86: muster.link.Settle
-	(*Vapid)(nil),            // 87: muster.link.Vapid
-	(*VapidKey)(nil),         // 88: muster.link.VapidKey
-	(*Viewers)(nil),          // 89: muster.link.Viewers
-	(*Consent)(nil),          // 90: muster.link.Consent
-	(*Party)(nil),            // 91: muster.link.Party
-	(*Companion)(nil),        // 92: muster.link.Companion
-	(*Naming)(nil),           // 93: muster.link.Naming
-	(*Sights)(nil),           // 94: muster.link.Sights
-	(*ContactsPage)(nil),     // 95: muster.link.ContactsPage
-	(*EventsPage)(nil),       // 96: muster.link.EventsPage
-	(*LettersPage)(nil),      // 97: muster.link.LettersPage
-	(*Event)(nil),            // 98: muster.link.Event
-	(*OnlinePage)(nil),       // 99: muster.link.OnlinePage
-	(*Explain)(nil),          // 100: muster.link.Explain
-	(*Answer)(nil),           // 101: muster.link.Answer
-	nil,                      // 102: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),     // 103: muster.v1.Command
-	(*wire.RoomMessage)(nil), // 104: muster.v1.RoomMessage
-	(*wire.Reply)(nil),       // 105: muster.v1.Reply
-	(*wire.Push)(nil),        // 106: muster.v1.Push
-	(*wire.ListedLobby)(nil), // 107: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),   // 108: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),    // 109: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),   // 110: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),    // 111: muster.v1.RoomList
-	(*wire.RoomSummary)(nil), // 112: muster.v1.RoomSummary
+	(*Uploads)(nil),          // 80: muster.link.Uploads
+	(*Relay)(nil),            // 81: muster.link.Relay
+	(*Post)(nil),             // 82: muster.link.Post
+	(*Census)(nil),           // 83: muster.link.Census
+	(*Counted)(nil),          // 84: muster.link.Counted
+	(*Bearer)(nil),           // 85: muster.link.Bearer
+	(*Erased)(nil),           // 86: muster.link.Erased
+	(*Settle)(nil),           // 87: muster.link.Settle
+	(*Vapid)(nil),            // 88: muster.link.Vapid
+	(*VapidKey)(nil),         // 89: muster.link.VapidKey
+	(*Viewers)(nil),          // 90: muster.link.Viewers
+	(*Consent)(nil),          // 91: muster.link.Consent
+	(*Party)(nil),            // 92: muster.link.Party
+	(*Companion)(nil),        // 93: muster.link.Companion
+	(*Naming)(nil),           // 94: muster.link.Naming
+	(*Sights)(nil),           // 95: muster.link.Sights
+	(*ContactsPage)(nil),     // 96: muster.link.ContactsPage
+	(*EventsPage)(nil),       // 97: muster.link.EventsPage
+	(*LettersPage)(nil),      // 98: muster.link.LettersPage
+	(*Event)(nil),            // 99: muster.link.Event
+	(*OnlinePage)(nil),       // 100: muster.link.OnlinePage
+	(*Explain)(nil),          // 101: muster.link.Explain
+	(*Answer)(nil),           // 102: muster.link.Answer
+	nil,                      // 103: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),     // 104: muster.v1.Command
+	(*wire.RoomMessage)(nil), // 105: muster.v1.RoomMessage
+	(*wire.Reply)(nil),       // 106: muster.v1.Reply
+	(*wire.Push)(nil),        // 107: muster.v1.Push
+	(*wire.ListedLobby)(nil), // 108: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),   // 109: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),    // 110: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),   // 111: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),    // 112: muster.v1.RoomList
+	(*wire.Attachment)(nil),  // 113: muster.v1.Attachment
+	(*wire.RoomSummary)(nil), // 114: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -11101,7 +11203,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	58,  // 27: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
 	63,  // 28: muster.link.Down.room:type_name -> muster.link.RoomReply
 	64,  // 29: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	101, // 30: muster.link.Down.answer:type_name -> muster.link.Answer
+	102, // 30: muster.link.Down.answer:type_name -> muster.link.Answer
 	26,  // 31: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	19,  // 32: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	51,  // 33: muster.link.Down.resight:type_name -> muster.link.Resight
@@ -11109,7 +11211,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	67,  // 35: muster.link.Down.following:type_name -> muster.link.Following
 	68,  // 36: muster.link.Down.admission:type_name -> muster.link.Admission
 	75,  // 37: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	80,  // 38: muster.link.Down.relay:type_name -> muster.link.Relay
+	81,  // 38: muster.link.Down.relay:type_name -> muster.link.Relay
 	35,  // 39: muster.link.Attach.claims:type_name -> muster.link.Claim
 	7,   // 40: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
 	0,   // 41: muster.link.Attached.code:type_name -> muster.link.Code
@@ -11127,19 +11229,19 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	22,  // 53: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	23,  // 54: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	17,  // 55: muster.link.Act.import:type_name -> muster.link.Import
-	103, // 56: muster.link.Act.command:type_name -> muster.v1.Command
+	104, // 56: muster.link.Act.command:type_name -> muster.v1.Command
 	25,  // 57: muster.link.Act.ack:type_name -> muster.link.DeviceAck
 	13,  // 58: muster.link.Act.veto:type_name -> muster.link.Veto
-	89,  // 59: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	104, // 60: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	92,  // 61: muster.link.Act.party:type_name -> muster.link.Companion
+	90,  // 59: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	105, // 60: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	93,  // 61: muster.link.Act.party:type_name -> muster.link.Companion
 	14,  // 62: muster.link.Act.resender:type_name -> muster.link.Resender
-	103, // 63: muster.link.Veto.command:type_name -> muster.v1.Command
+	104, // 63: muster.link.Veto.command:type_name -> muster.v1.Command
 	0,   // 64: muster.link.Veto.code:type_name -> muster.link.Code
 	0,   // 65: muster.link.Acted.code:type_name -> muster.link.Code
 	21,  // 66: muster.link.Acted.published:type_name -> muster.link.Published
 	18,  // 67: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	105, // 68: muster.link.Acted.reply:type_name -> muster.v1.Reply
+	106, // 68: muster.link.Acted.reply:type_name -> muster.v1.Reply
 	18,  // 69: muster.link.Import.rows:type_name -> muster.link.ContactRow
 	18,  // 70: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
 	28,  // 71: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
@@ -11179,57 +11281,59 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	62,  // 105: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
 	62,  // 106: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	62,  // 107: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	106, // 108: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	106, // 109: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
-	106, // 110: muster.link.Following.push:type_name -> muster.v1.Push
+	107, // 108: muster.link.RoomSaid.push:type_name -> muster.v1.Push
+	107, // 109: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	107, // 110: muster.link.Following.push:type_name -> muster.v1.Push
 	0,   // 111: muster.link.Following.code:type_name -> muster.link.Code
 	71,  // 112: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	107, // 113: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	108, // 114: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	108, // 113: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	109, // 114: muster.link.Find.list:type_name -> muster.v1.LobbyList
 	73,  // 115: muster.link.Find.quick:type_name -> muster.link.Quick
-	109, // 116: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	110, // 117: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	99,  // 118: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	100, // 119: muster.link.Ask.explain:type_name -> muster.link.Explain
-	95,  // 120: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	96,  // 121: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	97,  // 122: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	94,  // 123: muster.link.Ask.sights:type_name -> muster.link.Sights
-	93,  // 124: muster.link.Ask.naming:type_name -> muster.link.Naming
-	90,  // 125: muster.link.Ask.consent:type_name -> muster.link.Consent
-	87,  // 126: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	110, // 116: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	111, // 117: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	100, // 118: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	101, // 119: muster.link.Ask.explain:type_name -> muster.link.Explain
+	96,  // 120: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	97,  // 121: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	98,  // 122: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	95,  // 123: muster.link.Ask.sights:type_name -> muster.link.Sights
+	94,  // 124: muster.link.Ask.naming:type_name -> muster.link.Naming
+	91,  // 125: muster.link.Ask.consent:type_name -> muster.link.Consent
+	88,  // 126: muster.link.Ask.vapid:type_name -> muster.link.Vapid
 	76,  // 127: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
 	75,  // 128: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	85,  // 129: muster.link.Ask.erased:type_name -> muster.link.Erased
-	86,  // 130: muster.link.Ask.settle:type_name -> muster.link.Settle
-	72,  // 131: muster.link.Ask.find:type_name -> muster.link.Find
-	91,  // 132: muster.link.Ask.party:type_name -> muster.link.Party
-	80,  // 133: muster.link.Ask.relay:type_name -> muster.link.Relay
-	84,  // 134: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	82,  // 135: muster.link.Ask.census:type_name -> muster.link.Census
-	79,  // 136: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	111, // 137: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	101, // 138: muster.link.Relay.answer:type_name -> muster.link.Answer
-	81,  // 139: muster.link.Relay.post:type_name -> muster.link.Post
-	82,  // 140: muster.link.Relay.census:type_name -> muster.link.Census
-	0,   // 141: muster.link.Answer.code:type_name -> muster.link.Code
-	46,  // 142: muster.link.Answer.rows:type_name -> muster.link.Row
-	102, // 143: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	18,  // 144: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	98,  // 145: muster.link.Answer.events:type_name -> muster.link.Event
-	89,  // 146: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	88,  // 147: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	74,  // 148: muster.link.Answer.found:type_name -> muster.link.Found
-	112, // 149: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	92,  // 150: muster.link.Answer.party:type_name -> muster.link.Companion
-	77,  // 151: muster.link.Answer.channels:type_name -> muster.link.Channel
-	50,  // 152: muster.link.Answer.self:type_name -> muster.link.SelfView
-	83,  // 153: muster.link.Answer.counted:type_name -> muster.link.Counted
-	154, // [154:154] is the sub-list for method output_type
-	154, // [154:154] is the sub-list for method input_type
-	154, // [154:154] is the sub-list for extension type_name
-	154, // [154:154] is the sub-list for extension extendee
-	0,   // [0:154] is the sub-list for field type_name
+	86,  // 129: muster.link.Ask.erased:type_name -> muster.link.Erased
+	87,  // 130: muster.link.Ask.settle:type_name -> muster.link.Settle
+	80,  // 131: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	72,  // 132: muster.link.Ask.find:type_name -> muster.link.Find
+	92,  // 133: muster.link.Ask.party:type_name -> muster.link.Party
+	81,  // 134: muster.link.Ask.relay:type_name -> muster.link.Relay
+	85,  // 135: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	83,  // 136: muster.link.Ask.census:type_name -> muster.link.Census
+	79,  // 137: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	112, // 138: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	102, // 139: muster.link.Relay.answer:type_name -> muster.link.Answer
+	82,  // 140: muster.link.Relay.post:type_name -> muster.link.Post
+	83,  // 141: muster.link.Relay.census:type_name -> muster.link.Census
+	0,   // 142: muster.link.Answer.code:type_name -> muster.link.Code
+	46,  // 143: muster.link.Answer.rows:type_name -> muster.link.Row
+	103, // 144: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	18,  // 145: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	99,  // 146: muster.link.Answer.events:type_name -> muster.link.Event
+	90,  // 147: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	89,  // 148: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	113, // 149: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	74,  // 150: muster.link.Answer.found:type_name -> muster.link.Found
+	114, // 151: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	93,  // 152: muster.link.Answer.party:type_name -> muster.link.Companion
+	77,  // 153: muster.link.Answer.channels:type_name -> muster.link.Channel
+	50,  // 154: muster.link.Answer.self:type_name -> muster.link.SelfView
+	84,  // 155: muster.link.Answer.counted:type_name -> muster.link.Counted
+	156, // [156:156] is the sub-list for method output_type
+	156, // [156:156] is the sub-list for method input_type
+	156, // [156:156] is the sub-list for extension type_name
+	156, // [156:156] is the sub-list for extension extendee
+	0,   // [0:156] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -11338,6 +11442,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Trigger)(nil),
 		(*Ask_Erased)(nil),
 		(*Ask_Settle)(nil),
+		(*Ask_Uploads)(nil),
 		(*Ask_Lobby)(nil),
 		(*Ask_Find)(nil),
 		(*Ask_Party)(nil),
@@ -11347,7 +11452,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Pools)(nil),
 		(*Ask_Rooms)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[78].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[79].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -11358,7 +11463,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   101,
+			NumMessages:   102,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

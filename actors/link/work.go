@@ -5,6 +5,7 @@ package link
 const (
 	WorkPerCommand   = 200 // an ordinary command, which the rate limit on commands already covers
 	WorkPerTransfer  = 100 // a message to another actor, with its commits
+	WorkPerFile      = 100 // a request to the file store
 	WorkPerRoom      = 30  // a request that loads one more room
 	WorkPerLookup    = 5   // the presence of one user
 	WorkPerRow       = 1   // a row that is read, and each KiB of it

@@ -49,7 +49,7 @@ func (s *step) authorizeServer() bool {
 func allowedForServer(c *wire.Command, ownsLobby bool) bool {
 	switch m := c.GetMethod().(type) {
 	case *wire.Command_LobbyServer, *wire.Command_LobbyReserve, *wire.Command_RoomGet, *wire.Command_RoomMembers,
-		*wire.Command_RoomRemove, *wire.Command_Send, *wire.Command_Cast, *wire.Command_History:
+		*wire.Command_RoomRemove, *wire.Command_Send, *wire.Command_Cast, *wire.Command_History, *wire.Command_Download:
 		return true
 	case *wire.Command_RoomSet:
 		return ownsLobby || m.RoomSet.Settings == nil

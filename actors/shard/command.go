@@ -3,6 +3,7 @@ package shard
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -77,7 +78,7 @@ func decodeCommand(act *link.Act, in *kernel.Input) bool {
 	idempotent := true
 	switch m := in.Command.Method.(type) {
 	case *wire.Command_Send:
-		in.Digest = Digest(m.Send.Body)
+		in.Digest = Digest(m.Send.Body + strings.Join(m.Send.Files, ""))
 	case *wire.Command_Edit:
 		in.Digest = Digest(fmt.Sprint(m.Edit.Offset, m.Edit.Body))
 	default:

@@ -207,6 +207,19 @@ func (c Commands) RoomEnd(ctx context.Context, m *wire.RoomEnd) (*wire.Empty, er
 	return r.GetRoomEnd(), err
 }
 
+// Upload reserves a file for a message and returns the URL to upload it to. It requires the same access as `send`. A file that is not sent within 6 hours is deleted.
+func (c Commands) Upload(ctx context.Context, m *wire.Upload) (*wire.UploadReply, error) {
+	m = overlay(new(wire.Upload), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Upload{Upload: m}})
+	return r.GetUpload(), err
+}
+
+// Download returns temporary URLs for the files of a message. The caller must be able to read the message with `history`.
+func (c Commands) Download(ctx context.Context, m *wire.Download) (*wire.DownloadReply, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Download{Download: m}})
+	return r.GetDownload(), err
+}
+
 // Edit replaces the body of a message. Only its author or your backend can edit a message.
 func (c Commands) Edit(ctx context.Context, m *wire.Edit) (*wire.SendReply, error) {
 	m = overlay(new(wire.Edit), m)

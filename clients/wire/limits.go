@@ -74,6 +74,13 @@ const (
 	// MaxMentions is the most members whom a message in a room can mention, MaxPreview the most characters that lists show of it.
 	MaxMentions = 50
 	MaxPreview  = 256
+	// MaxFiles is the maximum number of files in a message.
+	MaxFiles = 10
+	// MaxFileSize is the largest file, in bytes, that S3 accepts in one request.
+	MaxFileSize = 5 << 30
+	// MaxFileName and MaxFileType are the maximum lengths of a file's name and media type, in bytes.
+	MaxFileName = 255
+	MaxFileType = 127
 	// MaxCast is the most bytes of the body of a cast, MaxCastTo of one for a single user, MaxCastKey of its key.
 	MaxCast    = 1 << 10
 	MaxCastTo  = 8 << 10

@@ -92,6 +92,10 @@ func (x *Command) Name() string {
 		return "room.set"
 	case *Command_RoomEnd:
 		return "room.end"
+	case *Command_Upload:
+		return "upload"
+	case *Command_Download:
+		return "download"
 	case *Command_Edit:
 		return "edit"
 	case *Command_Delete:
@@ -387,6 +391,10 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.RoomSet.AppendJSON(putKey(b, start, `"room.set":`))
 	case *Command_RoomEnd:
 		b = v.RoomEnd.AppendJSON(putKey(b, start, `"room.end":`))
+	case *Command_Upload:
+		b = v.Upload.AppendJSON(putKey(b, start, `"upload":`))
+	case *Command_Download:
+		b = v.Download.AppendJSON(putKey(b, start, `"download":`))
 	case *Command_Edit:
 		b = v.Edit.AppendJSON(putKey(b, start, `"edit":`))
 	case *Command_Delete:
@@ -674,6 +682,16 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_RoomEnd{v}
 				f.end("room.end", v.decodeJSON(d))
 			}
+		case "upload":
+			if v := new(Upload); f.alone(x.Method == nil, "upload") {
+				x.Method = &Command_Upload{v}
+				f.end("upload", v.decodeJSON(d))
+			}
+		case "download":
+			if v := new(Download); f.alone(x.Method == nil, "download") {
+				x.Method = &Command_Download{v}
+				f.end("download", v.decodeJSON(d))
+			}
 		case "edit":
 			if v := new(Edit); f.alone(x.Method == nil, "edit") {
 				x.Method = &Command_Edit{v}
@@ -925,6 +943,10 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.RoomSet.AppendJSON(putKey(b, start, `"room.set":`))
 	case *Reply_RoomEnd:
 		b = v.RoomEnd.AppendJSON(putKey(b, start, `"room.end":`))
+	case *Reply_Upload:
+		b = v.Upload.AppendJSON(putKey(b, start, `"upload":`))
+	case *Reply_Download:
+		b = v.Download.AppendJSON(putKey(b, start, `"download":`))
 	case *Reply_Edit:
 		b = v.Edit.AppendJSON(putKey(b, start, `"edit":`))
 	case *Reply_Delete:
@@ -1217,6 +1239,16 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "room.end") {
 				x.Body = &Reply_RoomEnd{v}
 				f.end("room.end", v.decodeJSON(d))
+			}
+		case "upload":
+			if v := new(UploadReply); f.alone(x.Body == nil, "upload") {
+				x.Body = &Reply_Upload{v}
+				f.end("upload", v.decodeJSON(d))
+			}
+		case "download":
+			if v := new(DownloadReply); f.alone(x.Body == nil, "download") {
+				x.Body = &Reply_Download{v}
+				f.end("download", v.decodeJSON(d))
 			}
 		case "edit":
 			if v := new(SendReply); f.alone(x.Body == nil, "edit") {
@@ -4652,6 +4684,7 @@ func (x *Send) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"read":`, x.Read)
 	b = putBool(b, start, `"open":`, x.Open)
 	b = putNumber(b, start, `"due":`, x.Due)
+	b = putStrings(b, start, `"files":`, x.Files)
 	return append(b, '}')
 }
 
@@ -4679,6 +4712,8 @@ func (x *Send) decodeJSON(d *jx.Decoder) error {
 			f.boolean(8, "open", &x.Open)
 		case "due":
 			number(&f, 9, "due", &x.Due)
+		case "files":
+			f.strings(10, "files", &x.Files)
 		default:
 			f.skip()
 		}
@@ -4712,6 +4747,228 @@ func (x *SendReply) decodeJSON(d *jx.Decoder) error {
 			number(&f, 2, "offset", &x.Offset)
 		case "at":
 			number(&f, 3, "at", &x.At)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Attachment) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"id":`, x.Id)
+	b = putString(b, start, `"name":`, x.Name)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"size":`, x.Size)
+	return append(b, '}')
+}
+
+func (x *Attachment) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "id":
+			f.str(0, "id", &x.Id)
+		case "name":
+			f.str(1, "name", &x.Name)
+		case "type":
+			f.str(2, "type", &x.Type)
+		case "size":
+			number(&f, 3, "size", &x.Size)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Upload) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	b = putString(b, start, `"name":`, x.Name)
+	b = putString(b, start, `"type":`, x.Type)
+	b = putNumber(b, start, `"size":`, x.Size)
+	b = putString(b, start, `"user":`, x.User)
+	return append(b, '}')
+}
+
+func (x *Upload) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "client_id":
+			f.str(1, "client_id", &x.ClientId)
+		case "name":
+			f.str(2, "name", &x.Name)
+		case "type":
+			f.str(3, "type", &x.Type)
+		case "size":
+			number(&f, 4, "size", &x.Size)
+		case "user":
+			f.str(5, "user", &x.User)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *UploadReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessage(b, start, `"file":`, x.File)
+	b = putString(b, start, `"url":`, x.Url)
+	b = putMessages(b, start, `"headers":`, x.Headers)
+	b = putNumber(b, start, `"expires_at":`, x.ExpiresAt)
+	return append(b, '}')
+}
+
+func (x *UploadReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "file":
+			if v := new(Attachment); f.once(0, "file") {
+				x.File = v
+				f.end("file", v.decodeJSON(d))
+			}
+		case "url":
+			f.str(1, "url", &x.Url)
+		case "headers":
+			messages(&f, 2, "headers", &x.Headers)
+		case "expires_at":
+			number(&f, 3, "expires_at", &x.ExpiresAt)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *UploadHeader) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"name":`, x.Name)
+	b = putString(b, start, `"value":`, x.Value)
+	return append(b, '}')
+}
+
+func (x *UploadHeader) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "name":
+			f.str(0, "name", &x.Name)
+		case "value":
+			f.str(1, "value", &x.Value)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Download) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"user":`, x.User)
+	return append(b, '}')
+}
+
+func (x *Download) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "user":
+			f.str(2, "user", &x.User)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *DownloadReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"files":`, x.Files)
+	b = putNumber(b, start, `"expires_at":`, x.ExpiresAt)
+	return append(b, '}')
+}
+
+func (x *DownloadReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "files":
+			messages(&f, 0, "files", &x.Files)
+		case "expires_at":
+			number(&f, 1, "expires_at", &x.ExpiresAt)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *DownloadLink) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessage(b, start, `"file":`, x.File)
+	b = putString(b, start, `"url":`, x.Url)
+	return append(b, '}')
+}
+
+func (x *DownloadLink) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "file":
+			if v := new(Attachment); f.once(0, "file") {
+				x.File = v
+				f.end("file", v.decodeJSON(d))
+			}
+		case "url":
+			f.str(1, "url", &x.Url)
 		default:
 			f.skip()
 		}
@@ -6087,6 +6344,7 @@ func (x *RoomMessage) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"edited_at":`, x.EditedAt)
 	b = putBool(b, start, `"deleted":`, x.Deleted)
 	b = putStrings(b, start, `"mentions":`, x.Mentions)
+	b = putMessages(b, start, `"files":`, x.Files)
 	b = putString(b, start, `"preview":`, x.Preview)
 	b = putMessage(b, start, `"changed":`, x.RoomChange)
 	b = putBool(b, start, `"ended":`, x.Ended)
@@ -6136,40 +6394,42 @@ func (x *RoomMessage) decodeJSON(d *jx.Decoder) error {
 			f.boolean(12, "deleted", &x.Deleted)
 		case "mentions":
 			f.strings(13, "mentions", &x.Mentions)
+		case "files":
+			messages(&f, 14, "files", &x.Files)
 		case "preview":
-			f.str(14, "preview", &x.Preview)
+			f.str(15, "preview", &x.Preview)
 		case "changed":
-			if v := new(RoomChange); f.once(15, "changed") {
+			if v := new(RoomChange); f.once(16, "changed") {
 				x.RoomChange = v
 				f.end("changed", v.decodeJSON(d))
 			}
 		case "ended":
-			f.boolean(16, "ended", &x.Ended)
+			f.boolean(17, "ended", &x.Ended)
 		case "asks":
-			f.boolean(17, "asks", &x.Asks)
+			f.boolean(18, "asks", &x.Asks)
 		case "replies":
-			number(&f, 18, "replies", &x.Replies)
+			number(&f, 19, "replies", &x.Replies)
 		case "reply_number":
-			number(&f, 19, "reply_number", &x.ReplyNumber)
+			number(&f, 20, "reply_number", &x.ReplyNumber)
 		case "reactions":
-			messages(&f, 20, "reactions", &x.Reactions)
+			messages(&f, 21, "reactions", &x.Reactions)
 		case "reacted":
-			messages(&f, 21, "reacted", &x.Reacted)
+			messages(&f, 22, "reacted", &x.Reacted)
 		case "text":
-			f.str(22, "text", &x.Text)
+			f.str(23, "text", &x.Text)
 		case "open":
-			f.boolean(23, "open", &x.Open)
+			f.boolean(24, "open", &x.Open)
 		case "lobby":
-			if v := new(Lobby); f.once(24, "lobby") {
+			if v := new(Lobby); f.once(25, "lobby") {
 				x.Lobby = v
 				f.end("lobby", v.decodeJSON(d))
 			}
 		case "erased":
-			f.boolean(25, "erased", &x.Erased)
+			f.boolean(26, "erased", &x.Erased)
 		case "pins_changed":
-			f.boolean(26, "pins_changed", &x.PinsChanged)
+			f.boolean(27, "pins_changed", &x.PinsChanged)
 		case "reload":
-			if v := new(Reload); f.once(27, "reload") {
+			if v := new(Reload); f.once(28, "reload") {
 				x.Reload = v
 				f.end("reload", v.decodeJSON(d))
 			}

@@ -273,6 +273,7 @@ const (
 	CommandSpec_SEATS             CommandSpec_Owner = 5  // the caller's seats actor
 	CommandSpec_QUEUE             CommandSpec_Owner = 6  // the matchmaking queue in the field `pool`
 	CommandSpec_CLUSTER           CommandSpec_Owner = 7  // the shard that stores the cluster's keys
+	CommandSpec_FILES             CommandSpec_Owner = 8  // the unsent uploads of a room, which is addressed as for ROOM
 	CommandSpec_REPORTS           CommandSpec_Owner = 20 // the app's review queue
 )
 
@@ -287,6 +288,7 @@ var (
 		5:  "SEATS",
 		6:  "QUEUE",
 		7:  "CLUSTER",
+		8:  "FILES",
 		20: "REPORTS",
 	}
 	CommandSpec_Owner_value = map[string]int32{
@@ -298,6 +300,7 @@ var (
 		"SEATS":             5,
 		"QUEUE":             6,
 		"CLUSTER":           7,
+		"FILES":             8,
 		"REPORTS":           20,
 	}
 )
@@ -748,6 +751,8 @@ type Command struct {
 	//	*Command_Conversation
 	//	*Command_RoomSet
 	//	*Command_RoomEnd
+	//	*Command_Upload
+	//	*Command_Download
 	//	*Command_Edit
 	//	*Command_Delete
 	//	*Command_Cast
@@ -1227,6 +1232,24 @@ func (x *Command) GetRoomEnd() *RoomEnd {
 	return nil
 }
 
+func (x *Command) GetUpload() *Upload {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Upload); ok {
+			return x.Upload
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetDownload() *Download {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Download); ok {
+			return x.Download
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetEdit() *Edit {
 	if x != nil {
 		if x, ok := x.Method.(*Command_Edit); ok {
@@ -1664,6 +1687,14 @@ type Command_RoomEnd struct {
 	RoomEnd *RoomEnd `protobuf:"bytes,35,opt,name=room_end,json=room.end,proto3,oneof"`
 }
 
+type Command_Upload struct {
+	Upload *Upload `protobuf:"bytes,190,opt,name=upload,proto3,oneof"`
+}
+
+type Command_Download struct {
+	Download *Download `protobuf:"bytes,191,opt,name=download,proto3,oneof"`
+}
+
 type Command_Edit struct {
 	Edit *Edit `protobuf:"bytes,36,opt,name=edit,proto3,oneof"`
 }
@@ -1866,6 +1897,10 @@ func (*Command_RoomSet) isCommand_Method() {}
 
 func (*Command_RoomEnd) isCommand_Method() {}
 
+func (*Command_Upload) isCommand_Method() {}
+
+func (*Command_Download) isCommand_Method() {}
+
 func (*Command_Edit) isCommand_Method() {}
 
 func (*Command_Delete) isCommand_Method() {}
@@ -1976,6 +2011,8 @@ type Reply struct {
 	//	*Reply_Conversation
 	//	*Reply_RoomSet
 	//	*Reply_RoomEnd
+	//	*Reply_Upload
+	//	*Reply_Download
 	//	*Reply_Edit
 	//	*Reply_Delete
 	//	*Reply_Cast
@@ -2459,6 +2496,24 @@ func (x *Reply) GetRoomEnd() *Empty {
 	return nil
 }
 
+func (x *Reply) GetUpload() *UploadReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Upload); ok {
+			return x.Upload
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetDownload() *DownloadReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Download); ok {
+			return x.Download
+		}
+	}
+	return nil
+}
+
 func (x *Reply) GetEdit() *SendReply {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_Edit); ok {
@@ -2904,6 +2959,14 @@ type Reply_RoomEnd struct {
 	RoomEnd *Empty `protobuf:"bytes,41,opt,name=room_end,json=room.end,proto3,oneof"`
 }
 
+type Reply_Upload struct {
+	Upload *UploadReply `protobuf:"bytes,190,opt,name=upload,proto3,oneof"`
+}
+
+type Reply_Download struct {
+	Download *DownloadReply `protobuf:"bytes,191,opt,name=download,proto3,oneof"`
+}
+
 type Reply_Edit struct {
 	Edit *SendReply `protobuf:"bytes,42,opt,name=edit,proto3,oneof"`
 }
@@ -3109,6 +3172,10 @@ func (*Reply_Conversation) isReply_Body() {}
 func (*Reply_RoomSet) isReply_Body() {}
 
 func (*Reply_RoomEnd) isReply_Body() {}
+
+func (*Reply_Upload) isReply_Body() {}
+
+func (*Reply_Download) isReply_Body() {}
 
 func (*Reply_Edit) isReply_Body() {}
 
@@ -10658,7 +10725,10 @@ type Send struct {
 	Open bool `protobuf:"varint,9,opt,name=open,proto3" json:"open,omitempty"`
 	// Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the user's
 	// conversations. Manage scheduled messages with the `scheduled` command.
-	Due           uint64 `protobuf:"varint,10,opt,name=due,proto3" json:"due,omitempty"`
+	Due uint64 `protobuf:"varint,10,opt,name=due,proto3" json:"due,omitempty"`
+	// The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can attach
+	// it to only one message.
+	Files         []string `protobuf:"bytes,190,rep,name=files,proto3" json:"files,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10763,6 +10833,13 @@ func (x *Send) GetDue() uint64 {
 	return 0
 }
 
+func (x *Send) GetFiles() []string {
+	if x != nil {
+		return x.Files
+	}
+	return nil
+}
+
 // SendReply identifies the log entry that `send`, `edit` or `delete` created.
 type SendReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -10837,6 +10914,475 @@ func (x *SendReply) GetAt() uint64 {
 	return 0
 }
 
+// Attachment describes a file of a message.
+type Attachment struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The file's ID.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The file name that the sender gave. Treat it as text from a user.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// The media type that the sender gave, such as `image/png`. Muster does not compare it with the content.
+	Type string `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
+	// The size in bytes.
+	Size          uint64 `protobuf:"varint,4,opt,name=size,proto3" json:"size,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Attachment) Reset() {
+	*x = Attachment{}
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Attachment) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Attachment) ProtoMessage() {}
+
+func (x *Attachment) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Attachment.ProtoReflect.Descriptor instead.
+func (*Attachment) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+}
+
+func (x *Attachment) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Attachment) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Attachment) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *Attachment) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+// Upload reserves a file for a message and returns the URL to upload it to. It requires the same access as `send`. A
+// file that is not sent within 6 hours is deleted.
+type Upload struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file.
+	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	// The file name: at most 255 bytes, without slashes, backslashes or control characters.
+	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	// The media type, such as `image/png`. The default is `application/octet-stream`.
+	Type string `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`
+	// The exact size in bytes, at least 1.
+	Size uint64 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`. The room need not exist yet.
+	User          string `protobuf:"bytes,6,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Upload) Reset() {
+	*x = Upload{}
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Upload) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Upload) ProtoMessage() {}
+
+func (x *Upload) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Upload.ProtoReflect.Descriptor instead.
+func (*Upload) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+}
+
+func (x *Upload) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Upload) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+func (x *Upload) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Upload) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *Upload) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *Upload) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+// UploadReply describes the HTTP PUT request that uploads a file. The status 412 means that the file is already stored.
+type UploadReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The file. Pass its `id` in the `files` of `send` after the upload.
+	File *Attachment `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
+	// Where to send the file. If it is only a path, resolve it against the URL of the server that sent this reply.
+	Url string `protobuf:"bytes,2,opt,name=url,proto3" json:"url,omitempty"`
+	// The headers that the request must have, besides `Content-Length`.
+	Headers []*UploadHeader `protobuf:"bytes,3,rep,name=headers,proto3" json:"headers,omitempty"`
+	// When the URL expires, in Unix milliseconds.
+	ExpiresAt     uint64 `protobuf:"varint,4,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UploadReply) Reset() {
+	*x = UploadReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UploadReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UploadReply) ProtoMessage() {}
+
+func (x *UploadReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UploadReply.ProtoReflect.Descriptor instead.
+func (*UploadReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+}
+
+func (x *UploadReply) GetFile() *Attachment {
+	if x != nil {
+		return x.File
+	}
+	return nil
+}
+
+func (x *UploadReply) GetUrl() string {
+	if x != nil {
+		return x.Url
+	}
+	return ""
+}
+
+func (x *UploadReply) GetHeaders() []*UploadHeader {
+	if x != nil {
+		return x.Headers
+	}
+	return nil
+}
+
+func (x *UploadReply) GetExpiresAt() uint64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
+// UploadHeader is an HTTP header of an upload.
+type UploadHeader struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The header's name.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The header's value.
+	Value         string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UploadHeader) Reset() {
+	*x = UploadHeader{}
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UploadHeader) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UploadHeader) ProtoMessage() {}
+
+func (x *UploadHeader) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UploadHeader.ProtoReflect.Descriptor instead.
+func (*UploadHeader) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+}
+
+func (x *UploadHeader) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *UploadHeader) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+// Download returns temporary URLs for the files of a message. The caller must be able to read the message with
+// `history`.
+type Download struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The offset of the message.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User          string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Download) Reset() {
+	*x = Download{}
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Download) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Download) ProtoMessage() {}
+
+func (x *Download) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Download.ProtoReflect.Descriptor instead.
+func (*Download) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+}
+
+func (x *Download) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Download) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Download) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+// DownloadReply has a URL for each file of a message.
+type DownloadReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The files, in the order of the message.
+	Files []*DownloadLink `protobuf:"bytes,1,rep,name=files,proto3" json:"files,omitempty"`
+	// When the URLs expire, in Unix milliseconds: in 5 to 10 minutes.
+	ExpiresAt     uint64 `protobuf:"varint,2,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DownloadReply) Reset() {
+	*x = DownloadReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DownloadReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DownloadReply) ProtoMessage() {}
+
+func (x *DownloadReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DownloadReply.ProtoReflect.Descriptor instead.
+func (*DownloadReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+}
+
+func (x *DownloadReply) GetFiles() []*DownloadLink {
+	if x != nil {
+		return x.Files
+	}
+	return nil
+}
+
+func (x *DownloadReply) GetExpiresAt() uint64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
+// DownloadLink is a file with its temporary URL.
+type DownloadLink struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The file.
+	File *Attachment `protobuf:"bytes,1,opt,name=file,proto3" json:"file,omitempty"`
+	// Where to get the file, without further credentials. If it is only a path, resolve it against the URL of the server
+	// that sent this reply.
+	Url           string `protobuf:"bytes,2,opt,name=url,proto3" json:"url,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DownloadLink) Reset() {
+	*x = DownloadLink{}
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DownloadLink) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DownloadLink) ProtoMessage() {}
+
+func (x *DownloadLink) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DownloadLink.ProtoReflect.Descriptor instead.
+func (*DownloadLink) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+}
+
+func (x *DownloadLink) GetFile() *Attachment {
+	if x != nil {
+		return x.File
+	}
+	return nil
+}
+
+func (x *DownloadLink) GetUrl() string {
+	if x != nil {
+		return x.Url
+	}
+	return ""
+}
+
 // Edit replaces the body of a message. Only its author or your backend can edit a message.
 type Edit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -10860,7 +11406,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10872,7 +11418,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10885,7 +11431,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Edit) GetRoom() string {
@@ -10948,7 +11494,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10960,7 +11506,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10973,7 +11519,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Delete) GetRoom() string {
@@ -11021,7 +11567,7 @@ type DeleteAll struct {
 
 func (x *DeleteAll) Reset() {
 	*x = DeleteAll{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11033,7 +11579,7 @@ func (x *DeleteAll) String() string {
 func (*DeleteAll) ProtoMessage() {}
 
 func (x *DeleteAll) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11046,7 +11592,7 @@ func (x *DeleteAll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAll.ProtoReflect.Descriptor instead.
 func (*DeleteAll) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DeleteAll) GetRoom() string {
@@ -11081,7 +11627,7 @@ type DeleteAllReply struct {
 
 func (x *DeleteAllReply) Reset() {
 	*x = DeleteAllReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11093,7 +11639,7 @@ func (x *DeleteAllReply) String() string {
 func (*DeleteAllReply) ProtoMessage() {}
 
 func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11106,7 +11652,7 @@ func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAllReply.ProtoReflect.Descriptor instead.
 func (*DeleteAllReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *DeleteAllReply) GetPending() bool {
@@ -11139,7 +11685,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11151,7 +11697,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11164,7 +11710,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Report) GetRoom() string {
@@ -11220,7 +11766,7 @@ type ReportReply struct {
 
 func (x *ReportReply) Reset() {
 	*x = ReportReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11232,7 +11778,7 @@ func (x *ReportReply) String() string {
 func (*ReportReply) ProtoMessage() {}
 
 func (x *ReportReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11245,7 +11791,7 @@ func (x *ReportReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportReply.ProtoReflect.Descriptor instead.
 func (*ReportReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ReportReply) GetId() uint64 {
@@ -11268,7 +11814,7 @@ type ReportList struct {
 
 func (x *ReportList) Reset() {
 	*x = ReportList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11280,7 +11826,7 @@ func (x *ReportList) String() string {
 func (*ReportList) ProtoMessage() {}
 
 func (x *ReportList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11293,7 +11839,7 @@ func (x *ReportList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportList.ProtoReflect.Descriptor instead.
 func (*ReportList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ReportList) GetAfter() uint64 {
@@ -11323,7 +11869,7 @@ type ReportListReply struct {
 
 func (x *ReportListReply) Reset() {
 	*x = ReportListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11335,7 +11881,7 @@ func (x *ReportListReply) String() string {
 func (*ReportListReply) ProtoMessage() {}
 
 func (x *ReportListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11348,7 +11894,7 @@ func (x *ReportListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportListReply.ProtoReflect.Descriptor instead.
 func (*ReportListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ReportListReply) GetReports() []*OpenReport {
@@ -11376,7 +11922,7 @@ type ReportGet struct {
 
 func (x *ReportGet) Reset() {
 	*x = ReportGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11388,7 +11934,7 @@ func (x *ReportGet) String() string {
 func (*ReportGet) ProtoMessage() {}
 
 func (x *ReportGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11401,7 +11947,7 @@ func (x *ReportGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportGet.ProtoReflect.Descriptor instead.
 func (*ReportGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ReportGet) GetReport() uint64 {
@@ -11427,7 +11973,7 @@ type ReportResolve struct {
 
 func (x *ReportResolve) Reset() {
 	*x = ReportResolve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11439,7 +11985,7 @@ func (x *ReportResolve) String() string {
 func (*ReportResolve) ProtoMessage() {}
 
 func (x *ReportResolve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11452,7 +11998,7 @@ func (x *ReportResolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResolve.ProtoReflect.Descriptor instead.
 func (*ReportResolve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *ReportResolve) GetReports() []uint64 {
@@ -11507,7 +12053,7 @@ type OpenReport struct {
 
 func (x *OpenReport) Reset() {
 	*x = OpenReport{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11519,7 +12065,7 @@ func (x *OpenReport) String() string {
 func (*OpenReport) ProtoMessage() {}
 
 func (x *OpenReport) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11532,7 +12078,7 @@ func (x *OpenReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenReport.ProtoReflect.Descriptor instead.
 func (*OpenReport) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *OpenReport) GetId() uint64 {
@@ -11628,7 +12174,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11640,7 +12186,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11653,7 +12199,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *React) GetRoom() string {
@@ -11713,7 +12259,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11725,7 +12271,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11738,7 +12284,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -11778,7 +12324,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11790,7 +12336,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11803,7 +12349,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Reaction) GetKey() string {
@@ -11846,7 +12392,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11858,7 +12404,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11871,7 +12417,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Pin) GetRoom() string {
@@ -11920,7 +12466,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11932,7 +12478,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11945,7 +12491,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -11991,7 +12537,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12003,7 +12549,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12016,7 +12562,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Pins) GetRoom() string {
@@ -12053,7 +12599,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12065,7 +12611,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12078,7 +12624,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -12111,7 +12657,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12123,7 +12669,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12136,7 +12682,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -12173,7 +12719,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12185,7 +12731,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12198,7 +12744,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -12231,7 +12777,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12243,7 +12789,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12256,7 +12802,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -12305,7 +12851,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12317,7 +12863,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12330,7 +12876,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Append) GetRoom() string {
@@ -12393,7 +12939,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12405,7 +12951,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12418,7 +12964,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -12446,7 +12992,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12458,7 +13004,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12471,7 +13017,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -12532,7 +13078,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12544,7 +13090,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12557,7 +13103,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -12636,7 +13182,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12648,7 +13194,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12661,7 +13207,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -12691,7 +13237,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12703,7 +13249,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12716,7 +13262,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -12754,7 +13300,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12766,7 +13312,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12779,7 +13325,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Cast) GetRoom() string {
@@ -12837,7 +13383,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12849,7 +13395,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12862,7 +13408,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -12927,7 +13473,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12939,7 +13485,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12952,7 +13498,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *History) GetRoom() string {
@@ -13017,7 +13563,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13029,7 +13575,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13042,7 +13588,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -13070,7 +13616,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13082,7 +13628,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13095,7 +13641,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -13118,7 +13664,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13130,7 +13676,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13143,7 +13689,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -13177,7 +13723,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13189,7 +13735,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13202,7 +13748,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Read) GetRoom() string {
@@ -13247,7 +13793,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13259,7 +13805,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13272,7 +13818,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -13302,7 +13848,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13314,7 +13860,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13327,7 +13873,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -13388,7 +13934,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13400,7 +13946,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13413,7 +13959,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -13536,7 +14082,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13548,7 +14094,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13561,7 +14107,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -13607,7 +14153,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13619,7 +14165,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13632,7 +14178,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -13709,7 +14255,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13721,7 +14267,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13734,7 +14280,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -13847,6 +14393,9 @@ type RoomMessage struct {
 	Deleted bool `protobuf:"varint,12,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	// The members that the message mentions. The value `room` stands for all members.
 	Mentions []string `protobuf:"bytes,13,rep,name=mentions,proto3" json:"mentions,omitempty"`
+	// The message's files. Get their URLs with `download`. An edit keeps them, so an edit event does not repeat them. A
+	// deleted message has none.
+	Files []*Attachment `protobuf:"bytes,190,rep,name=files,proto3" json:"files,omitempty"`
 	// The plain text that represents the message in conversation lists.
 	Preview string `protobuf:"bytes,15,opt,name=preview,proto3" json:"preview,omitempty"`
 	// Set on a room change event: the changes to the settings or the document. Only changes to the document's `public`
@@ -13888,7 +14437,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13900,7 +14449,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13913,7 +14462,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -14010,6 +14559,13 @@ func (x *RoomMessage) GetDeleted() bool {
 func (x *RoomMessage) GetMentions() []string {
 	if x != nil {
 		return x.Mentions
+	}
+	return nil
+}
+
+func (x *RoomMessage) GetFiles() []*Attachment {
+	if x != nil {
+		return x.Files
 	}
 	return nil
 }
@@ -14125,7 +14681,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14137,7 +14693,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14150,7 +14706,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -14180,7 +14736,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14192,7 +14748,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14205,7 +14761,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -14235,7 +14791,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14247,7 +14803,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14260,7 +14816,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -14300,7 +14856,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14312,7 +14868,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14325,7 +14881,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -14389,7 +14945,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14401,7 +14957,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14414,7 +14970,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Contact) GetUser() string {
@@ -14449,7 +15005,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14461,7 +15017,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14474,7 +15030,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -14497,7 +15053,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14509,7 +15065,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14522,7 +15078,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -14552,7 +15108,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14564,7 +15120,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14577,7 +15133,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -14617,7 +15173,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14629,7 +15185,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14642,7 +15198,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -14704,7 +15260,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14716,7 +15272,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14729,7 +15285,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Block) GetAdd() []string {
@@ -14782,7 +15338,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14794,7 +15350,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14807,7 +15363,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Publish) GetUser() string {
@@ -14872,7 +15428,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14884,7 +15440,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14897,7 +15453,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -14935,7 +15491,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14947,7 +15503,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14960,7 +15516,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -15004,7 +15560,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15016,7 +15572,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15029,7 +15585,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -15069,7 +15625,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15081,7 +15637,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15094,7 +15650,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -15150,7 +15706,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15162,7 +15718,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15175,7 +15731,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Device) GetProvider() string {
@@ -15216,7 +15772,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15228,7 +15784,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15241,7 +15797,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -15255,7 +15811,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15267,7 +15823,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15280,7 +15836,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -15311,7 +15867,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15323,7 +15879,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15336,7 +15892,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -15390,7 +15946,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15402,7 +15958,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15415,7 +15971,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -15469,7 +16025,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15481,7 +16037,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15494,7 +16050,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -15585,7 +16141,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15597,7 +16153,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15610,7 +16166,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Occupant) GetUser() string {
@@ -15654,7 +16210,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15666,7 +16222,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15679,7 +16235,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -15734,7 +16290,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15746,7 +16302,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15759,7 +16315,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Presence) GetUser() string {
@@ -15877,7 +16433,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15889,7 +16445,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15902,7 +16458,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -15952,7 +16508,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15964,7 +16520,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15977,7 +16533,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -16044,7 +16600,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16056,7 +16612,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16069,7 +16625,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -16141,7 +16697,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16153,7 +16709,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16166,7 +16722,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -16199,7 +16755,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16211,7 +16767,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16224,7 +16780,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -16265,7 +16821,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16277,7 +16833,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16290,7 +16846,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -16332,7 +16888,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16344,7 +16900,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16357,7 +16913,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -16420,7 +16976,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16432,7 +16988,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16445,7 +17001,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -16678,7 +17234,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xee\x04\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xfa\x04\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
@@ -16688,7 +17244,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05retry\x18\x04 \x01(\x0e2\x1c.muster.v1.CommandSpec.RetryR\x05retry\x12*\n" +
 	"\x11ignores_client_id\x18\x05 \x01(\bR\x0fignoresClientId\x12 \n" +
 	"\vsessionless\x18\x06 \x01(\bR\vsessionless\x12\x19\n" +
-	"\bown_user\x18\a \x01(\bR\aownUser\"\x7f\n" +
+	"\bown_user\x18\a \x01(\bR\aownUser\"\x8a\x01\n" +
 	"\x05Owner\x12\x15\n" +
 	"\x11OWNER_UNSPECIFIED\x10\x00\x12\b\n" +
 	"\x04EDGE\x10\x01\x12\b\n" +
@@ -16697,7 +17253,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\rCONVERSATIONS\x10\x04\x12\t\n" +
 	"\x05SEATS\x10\x05\x12\t\n" +
 	"\x05QUEUE\x10\x06\x12\v\n" +
-	"\aCLUSTER\x10\a\x12\v\n" +
+	"\aCLUSTER\x10\a\x12\t\n" +
+	"\x05FILES\x10\b\x12\v\n" +
 	"\aREPORTS\x10\x14\"l\n" +
 	"\n" +
 	"Permission\x12\x1a\n" +
@@ -16726,7 +17283,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\x90s\n" +
+	"\x04NONE\x10\x02\"\xacv\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -16843,7 +17400,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomH\x00R\broom.set\x12\x97\x02\n" +
 	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xe4\x01\x9a\xb5\x18\n" +
 	"\b\x03\x10\x03\x18\x01 \x01(\x01\xa2\xb5\x18\xd1\x01\n" +
-	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomH\x00R\broom.end\x12\xdb\x01\n" +
+	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomH\x00R\broom.end\x12\xec\x01\n" +
+	"\x06upload\x18\xbe\x01 \x01(\v2\x11.muster.v1.UploadB\xbd\x01\x9a\xb5\x18\b\b\b\x10\x03\x18\x01 \x02\xa2\xb5\x18\xac\x01\n" +
+	"\rcreate-upload\x12\x1dPOST /v1/rooms/{room}/uploads\x1a\x1dGet a URL to upload a file to\"[Upload the file with PUT, and then send its ID in the files of a message, as the same user.8\x01H\x00R\x06upload\x12\xaa\x01\n" +
+	"\bdownload\x18\xbf\x01 \x01(\v2\x13.muster.v1.DownloadBv\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18f\n" +
+	"\rmessage-files\x12,GET /v1/rooms/{room}/messages/{offset}/files\x1a'Get download URLs for a message's filesH\x00R\bdownload\x12\xdb\x01\n" +
 	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xb3\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xa2\x01\n" +
 	"\x04edit\x12&PUT /v1/rooms/{room}/messages/{offset}\x1a\x0eEdit a message\"`Replaces the message's body and notifies the members. History returns the new body from then on.8\x01H\x00R\x04edit\x12\xdd\x01\n" +
 	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\xaf\x01\x9a\xb5\x18\n" +
@@ -16916,7 +17477,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.H\x00R\x05unpin\x12\xc7\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\x9f\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8e\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.H\x00R\x04pinsB\b\n" +
-	"\x06method\"\xdc\x1e\n" +
+	"\x06method\"\xc8\x1f\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -16972,7 +17533,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\rconversations\x18. \x01(\v2\x1d.muster.v1.ConversationsReplyH\x00R\rconversations\x126\n" +
 	"\fconversation\x18/ \x01(\v2\x10.muster.v1.EmptyH\x00R\fconversation\x122\n" +
 	"\broom_set\x18( \x01(\v2\x14.muster.v1.RoomStateH\x00R\broom.set\x12.\n" +
-	"\broom_end\x18) \x01(\v2\x10.muster.v1.EmptyH\x00R\broom.end\x12*\n" +
+	"\broom_end\x18) \x01(\v2\x10.muster.v1.EmptyH\x00R\broom.end\x121\n" +
+	"\x06upload\x18\xbe\x01 \x01(\v2\x16.muster.v1.UploadReplyH\x00R\x06upload\x127\n" +
+	"\bdownload\x18\xbf\x01 \x01(\v2\x18.muster.v1.DownloadReplyH\x00R\bdownload\x12*\n" +
 	"\x04edit\x18* \x01(\v2\x14.muster.v1.SendReplyH\x00R\x04edit\x12.\n" +
 	"\x06delete\x18+ \x01(\v2\x14.muster.v1.SendReplyH\x00R\x06delete\x12&\n" +
 	"\x04cast\x18, \x01(\v2\x10.muster.v1.EmptyH\x00R\x04cast\x129\n" +
@@ -17647,7 +18210,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"mutedUntil\x12\x1b\n" +
 	"\tban_final\x18- \x01(\bR\bbanFinal\x12\x1d\n" +
 	"\n" +
-	"mute_final\x18. \x01(\bR\tmuteFinal\"\x80\x02\n" +
+	"mute_final\x18. \x01(\bR\tmuteFinal\"\x97\x02\n" +
 	"\x04Send\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12!\n" +
 	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x1c\n" +
@@ -17659,12 +18222,46 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04read\x18\b \x01(\x04R\x04read\x12\x12\n" +
 	"\x04open\x18\t \x01(\bR\x04open\x12\x10\n" +
 	"\x03due\x18\n" +
-	" \x01(\x04R\x03due\"l\n" +
+	" \x01(\x04R\x03due\x12\x15\n" +
+	"\x05files\x18\xbe\x01 \x03(\tR\x05files\"l\n" +
 	"\tSendReply\x12\x1b\n" +
 	"\tclient_id\x18\x01 \x01(\tR\bclientId\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x16\n" +
 	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x14\n" +
-	"\x02at\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\"\xa7\x01\n" +
+	"\x02at\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\"p\n" +
+	"\n" +
+	"Attachment\x12\x14\n" +
+	"\x02id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x02id\x12\x18\n" +
+	"\x04name\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04name\x12\x18\n" +
+	"\x04type\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\x04type\x12\x18\n" +
+	"\x04size\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04size\"\x95\x01\n" +
+	"\x06Upload\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x18\n" +
+	"\x04name\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\x04name\x12\x12\n" +
+	"\x04type\x18\x04 \x01(\tR\x04type\x12\x18\n" +
+	"\x04size\x18\x05 \x01(\x04B\x04\xa8\xb5\x18\x01R\x04size\x12\x12\n" +
+	"\x04user\x18\x06 \x01(\tR\x04user\"\xae\x01\n" +
+	"\vUploadReply\x12/\n" +
+	"\x04file\x18\x01 \x01(\v2\x15.muster.v1.AttachmentB\x04\xa8\xb5\x18\x01R\x04file\x12\x16\n" +
+	"\x03url\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x03url\x121\n" +
+	"\aheaders\x18\x03 \x03(\v2\x17.muster.v1.UploadHeaderR\aheaders\x12#\n" +
+	"\n" +
+	"expires_at\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\texpiresAt\"D\n" +
+	"\fUploadHeader\x12\x18\n" +
+	"\x04name\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04name\x12\x1a\n" +
+	"\x05value\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x05value\"P\n" +
+	"\bDownload\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\"c\n" +
+	"\rDownloadReply\x12-\n" +
+	"\x05files\x18\x01 \x03(\v2\x17.muster.v1.DownloadLinkR\x05files\x12#\n" +
+	"\n" +
+	"expires_at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\texpiresAt\"W\n" +
+	"\fDownloadLink\x12/\n" +
+	"\x04file\x18\x01 \x01(\v2\x15.muster.v1.AttachmentB\x04\xa8\xb5\x18\x01R\x04file\x12\x16\n" +
+	"\x03url\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x03url\"\xa7\x01\n" +
 	"\x04Edit\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12!\n" +
 	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x1c\n" +
@@ -17881,7 +18478,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05first\x18\t \x01(\x04R\x05first\x12&\n" +
 	"\x05error\x18\n" +
 	" \x01(\v2\x10.muster.v1.ErrorR\x05error\x12&\n" +
-	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\xe2\x06\n" +
+	"\x05ticks\x18\v \x01(\v2\x10.muster.v1.TicksR\x05ticks\"\x90\a\n" +
 	"\vRoomMessage\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
@@ -17898,7 +18495,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	" \x01(\x04R\x05edits\x12\x1b\n" +
 	"\tedited_at\x18\v \x01(\x04R\beditedAt\x12\x18\n" +
 	"\adeleted\x18\f \x01(\bR\adeleted\x12\x1a\n" +
-	"\bmentions\x18\r \x03(\tR\bmentions\x12\x18\n" +
+	"\bmentions\x18\r \x03(\tR\bmentions\x12,\n" +
+	"\x05files\x18\xbe\x01 \x03(\v2\x15.muster.v1.AttachmentR\x05files\x12\x18\n" +
 	"\apreview\x18\x0f \x01(\tR\apreview\x123\n" +
 	"\vroom_change\x18\x0e \x01(\v2\x15.muster.v1.RoomChangeR\achanged\x12\x14\n" +
 	"\x05ended\x18\x10 \x01(\bR\x05ended\x12\x12\n" +
@@ -18151,7 +18749,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 166)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 173)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -18254,80 +18852,87 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*RoomMember)(nil),                // 98: muster.v1.RoomMember
 	(*Send)(nil),                      // 99: muster.v1.Send
 	(*SendReply)(nil),                 // 100: muster.v1.SendReply
-	(*Edit)(nil),                      // 101: muster.v1.Edit
-	(*Delete)(nil),                    // 102: muster.v1.Delete
-	(*DeleteAll)(nil),                 // 103: muster.v1.DeleteAll
-	(*DeleteAllReply)(nil),            // 104: muster.v1.DeleteAllReply
-	(*Report)(nil),                    // 105: muster.v1.Report
-	(*ReportReply)(nil),               // 106: muster.v1.ReportReply
-	(*ReportList)(nil),                // 107: muster.v1.ReportList
-	(*ReportListReply)(nil),           // 108: muster.v1.ReportListReply
-	(*ReportGet)(nil),                 // 109: muster.v1.ReportGet
-	(*ReportResolve)(nil),             // 110: muster.v1.ReportResolve
-	(*OpenReport)(nil),                // 111: muster.v1.OpenReport
-	(*React)(nil),                     // 112: muster.v1.React
-	(*Reacted)(nil),                   // 113: muster.v1.Reacted
-	(*Reaction)(nil),                  // 114: muster.v1.Reaction
-	(*Pin)(nil),                       // 115: muster.v1.Pin
-	(*Unpin)(nil),                     // 116: muster.v1.Unpin
-	(*Pins)(nil),                      // 117: muster.v1.Pins
-	(*PinsReply)(nil),                 // 118: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 119: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 120: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 121: muster.v1.Ticks
-	(*Append)(nil),                    // 122: muster.v1.Append
-	(*AppendReply)(nil),               // 123: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 124: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 125: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 126: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 127: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 128: muster.v1.Cast
-	(*CastPush)(nil),                  // 129: muster.v1.CastPush
-	(*History)(nil),                   // 130: muster.v1.History
-	(*Histories)(nil),                 // 131: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 132: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 133: muster.v1.RoomOffset
-	(*Read)(nil),                      // 134: muster.v1.Read
-	(*Conversations)(nil),             // 135: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 136: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 137: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 138: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 139: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 140: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 141: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 142: muster.v1.Reload
-	(*Trimmed)(nil),                   // 143: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 144: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 145: muster.v1.MemberChange
-	(*Contact)(nil),                   // 146: muster.v1.Contact
-	(*ContactReply)(nil),              // 147: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 148: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 149: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 150: muster.v1.ContactRow
-	(*Block)(nil),                     // 151: muster.v1.Block
-	(*Publish)(nil),                   // 152: muster.v1.Publish
-	(*PublishReply)(nil),              // 153: muster.v1.PublishReply
-	(*Ack)(nil),                       // 154: muster.v1.Ack
-	(*RoomAck)(nil),                   // 155: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 156: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 157: muster.v1.Device
-	(*WebpushKey)(nil),                // 158: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 159: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 160: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 161: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 162: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 163: muster.v1.Occupant
-	(*DeviceState)(nil),               // 164: muster.v1.DeviceState
-	(*Presence)(nil),                  // 165: muster.v1.Presence
-	(*Self)(nil),                      // 166: muster.v1.Self
-	(*TypingPush)(nil),                // 167: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 168: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 169: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 170: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 171: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 172: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 173: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 174: google.protobuf.FieldOptions
+	(*Attachment)(nil),                // 101: muster.v1.Attachment
+	(*Upload)(nil),                    // 102: muster.v1.Upload
+	(*UploadReply)(nil),               // 103: muster.v1.UploadReply
+	(*UploadHeader)(nil),              // 104: muster.v1.UploadHeader
+	(*Download)(nil),                  // 105: muster.v1.Download
+	(*DownloadReply)(nil),             // 106: muster.v1.DownloadReply
+	(*DownloadLink)(nil),              // 107: muster.v1.DownloadLink
+	(*Edit)(nil),                      // 108: muster.v1.Edit
+	(*Delete)(nil),                    // 109: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 110: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 111: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 112: muster.v1.Report
+	(*ReportReply)(nil),               // 113: muster.v1.ReportReply
+	(*ReportList)(nil),                // 114: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 115: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 116: muster.v1.ReportGet
+	(*ReportResolve)(nil),             // 117: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 118: muster.v1.OpenReport
+	(*React)(nil),                     // 119: muster.v1.React
+	(*Reacted)(nil),                   // 120: muster.v1.Reacted
+	(*Reaction)(nil),                  // 121: muster.v1.Reaction
+	(*Pin)(nil),                       // 122: muster.v1.Pin
+	(*Unpin)(nil),                     // 123: muster.v1.Unpin
+	(*Pins)(nil),                      // 124: muster.v1.Pins
+	(*PinsReply)(nil),                 // 125: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 126: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 127: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 128: muster.v1.Ticks
+	(*Append)(nil),                    // 129: muster.v1.Append
+	(*AppendReply)(nil),               // 130: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 131: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 132: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 133: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 134: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 135: muster.v1.Cast
+	(*CastPush)(nil),                  // 136: muster.v1.CastPush
+	(*History)(nil),                   // 137: muster.v1.History
+	(*Histories)(nil),                 // 138: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 139: muster.v1.HistoriesReply
+	(*RoomOffset)(nil),                // 140: muster.v1.RoomOffset
+	(*Read)(nil),                      // 141: muster.v1.Read
+	(*Conversations)(nil),             // 142: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 143: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 144: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 145: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 146: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 147: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 148: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 149: muster.v1.Reload
+	(*Trimmed)(nil),                   // 150: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 151: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 152: muster.v1.MemberChange
+	(*Contact)(nil),                   // 153: muster.v1.Contact
+	(*ContactReply)(nil),              // 154: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 155: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 156: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 157: muster.v1.ContactRow
+	(*Block)(nil),                     // 158: muster.v1.Block
+	(*Publish)(nil),                   // 159: muster.v1.Publish
+	(*PublishReply)(nil),              // 160: muster.v1.PublishReply
+	(*Ack)(nil),                       // 161: muster.v1.Ack
+	(*RoomAck)(nil),                   // 162: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 163: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 164: muster.v1.Device
+	(*WebpushKey)(nil),                // 165: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 166: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 167: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 168: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 169: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 170: muster.v1.Occupant
+	(*DeviceState)(nil),               // 171: muster.v1.DeviceState
+	(*Presence)(nil),                  // 172: muster.v1.Presence
+	(*Self)(nil),                      // 173: muster.v1.Self
+	(*TypingPush)(nil),                // 174: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 175: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 176: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 177: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 178: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 179: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 180: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 181: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -18350,271 +18955,280 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	146, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	148, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	151, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	152, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	154, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	156, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	157, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	153, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	155, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	158, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	159, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	161, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	163, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	164, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
 	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
 	99,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
-	130, // 30: muster.v1.Command.history:type_name -> muster.v1.History
+	137, // 30: muster.v1.Command.history:type_name -> muster.v1.History
 	93,  // 31: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
-	103, // 32: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
-	105, // 33: muster.v1.Command.report:type_name -> muster.v1.Report
-	107, // 34: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
-	109, // 35: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
-	110, // 36: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	110, // 32: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	112, // 33: muster.v1.Command.report:type_name -> muster.v1.Report
+	114, // 34: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	116, // 35: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	117, // 36: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
 	74,  // 37: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
 	82,  // 38: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
 	83,  // 39: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
 	84,  // 40: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
 	96,  // 41: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	134, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
-	135, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	139, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	141, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
+	142, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	146, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	44,  // 45: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
 	92,  // 46: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	101, // 47: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	102, // 48: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	128, // 49: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	131, // 50: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	112, // 51: muster.v1.Command.react:type_name -> muster.v1.React
-	119, // 52: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	122, // 53: muster.v1.Command.append:type_name -> muster.v1.Append
-	125, // 54: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	91,  // 55: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	85,  // 56: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	86,  // 57: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	87,  // 58: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	88,  // 59: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	89,  // 60: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	49,  // 61: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	51,  // 62: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	52,  // 63: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	158, // 64: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	77,  // 65: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	58,  // 66: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	61,  // 67: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	62,  // 68: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	68,  // 69: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	70,  // 70: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	73,  // 71: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	65,  // 72: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	115, // 73: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	116, // 74: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	117, // 75: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	13,  // 76: muster.v1.Reply.error:type_name -> muster.v1.Error
-	16,  // 77: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	18,  // 78: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	12,  // 79: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	21,  // 80: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	23,  // 81: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	25,  // 82: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	12,  // 83: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	12,  // 84: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	12,  // 85: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	12,  // 86: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	12,  // 87: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	12,  // 88: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	12,  // 89: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	36,  // 90: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	12,  // 91: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	39,  // 92: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	147, // 93: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	149, // 94: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	12,  // 95: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	153, // 96: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	12,  // 97: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	12,  // 98: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	12,  // 99: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	173, // 100: muster.v1.Reply.push:type_name -> muster.v1.Push
-	42,  // 101: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	42,  // 102: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	100, // 103: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	140, // 104: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	42,  // 105: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	12,  // 106: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	42,  // 107: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	42,  // 108: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	97,  // 109: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	94,  // 110: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	104, // 111: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	106, // 112: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	108, // 113: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	111, // 114: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	12,  // 115: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	137, // 116: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	136, // 117: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	12,  // 118: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	42,  // 119: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	12,  // 120: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	100, // 121: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	100, // 122: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	12,  // 123: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	132, // 124: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	113, // 125: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	120, // 126: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	123, // 127: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	126, // 128: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	12,  // 129: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	42,  // 130: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	42,  // 131: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	42,  // 132: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	42,  // 133: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	90,  // 134: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	12,  // 135: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	42,  // 136: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	12,  // 137: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	159, // 138: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	79,  // 139: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	59,  // 140: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	63,  // 141: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	12,  // 142: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	69,  // 143: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	72,  // 144: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	12,  // 145: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	66,  // 146: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	12,  // 147: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	12,  // 148: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	118, // 149: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	80,  // 150: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 151: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	35,  // 152: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	15,  // 153: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	165, // 154: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	36,  // 155: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	166, // 156: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	160, // 157: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	136, // 158: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	165, // 159: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	165, // 160: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	31,  // 161: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	31,  // 162: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	31,  // 163: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	31,  // 164: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	31,  // 165: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	31,  // 166: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	31,  // 167: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	33,  // 168: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	31,  // 169: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	163, // 170: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	13,  // 171: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	163, // 172: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	45,  // 173: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	43,  // 174: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	48,  // 175: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	45,  // 176: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	43,  // 177: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	53,  // 178: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	56,  // 179: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	45,  // 180: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	43,  // 181: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	46,  // 182: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	47,  // 183: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	50,  // 184: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	48,  // 185: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	54,  // 186: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	55,  // 187: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	57,  // 188: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	60,  // 189: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	63,  // 190: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	63,  // 191: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	64,  // 192: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	81,  // 193: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	64,  // 194: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	63,  // 195: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	67,  // 196: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	71,  // 197: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 198: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	75,  // 199: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	77,  // 200: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	78,  // 201: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	76,  // 202: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 203: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 204: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	78,  // 205: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	80,  // 206: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	81,  // 207: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	95,  // 208: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	45,  // 209: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	98,  // 210: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	111, // 211: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	141, // 212: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	114, // 213: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	141, // 214: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	127, // 215: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	99,  // 216: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	133, // 217: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	140, // 218: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	137, // 219: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	141, // 220: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	138, // 221: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	121, // 222: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	141, // 223: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 224: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	121, // 225: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	145, // 226: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	144, // 227: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	114, // 228: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	113, // 229: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 230: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	142, // 231: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	45,  // 232: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 233: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 234: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	150, // 235: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	150, // 236: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	155, // 237: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	162, // 238: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	161, // 239: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 240: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 241: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 242: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 243: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 244: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	164, // 245: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 246: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	165, // 247: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 248: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 249: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	163, // 250: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	163, // 251: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	169, // 252: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 253: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	165, // 254: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	166, // 255: muster.v1.Push.self:type_name -> muster.v1.Self
-	167, // 256: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	168, // 257: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	170, // 258: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	171, // 259: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	172, // 260: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	160, // 261: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	150, // 262: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	141, // 263: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	137, // 264: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	129, // 265: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	121, // 266: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	113, // 267: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	124, // 268: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	79,  // 269: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	63,  // 270: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	143, // 271: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	174, // 272: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	174, // 273: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	174, // 274: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	174, // 275: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	174, // 276: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	174, // 277: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 278: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 279: muster.v1.http:type_name -> muster.v1.Route
-	280, // [280:280] is the sub-list for method output_type
-	280, // [280:280] is the sub-list for method input_type
-	278, // [278:280] is the sub-list for extension type_name
-	272, // [272:278] is the sub-list for extension extendee
-	0,   // [0:272] is the sub-list for field type_name
+	102, // 47: muster.v1.Command.upload:type_name -> muster.v1.Upload
+	105, // 48: muster.v1.Command.download:type_name -> muster.v1.Download
+	108, // 49: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	109, // 50: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	135, // 51: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	138, // 52: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	119, // 53: muster.v1.Command.react:type_name -> muster.v1.React
+	126, // 54: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	129, // 55: muster.v1.Command.append:type_name -> muster.v1.Append
+	132, // 56: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	91,  // 57: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	85,  // 58: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	86,  // 59: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	87,  // 60: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	88,  // 61: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	89,  // 62: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	49,  // 63: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	51,  // 64: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	52,  // 65: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	165, // 66: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	77,  // 67: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	58,  // 68: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	61,  // 69: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	62,  // 70: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	68,  // 71: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	70,  // 72: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	73,  // 73: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	65,  // 74: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	122, // 75: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	123, // 76: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	124, // 77: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	13,  // 78: muster.v1.Reply.error:type_name -> muster.v1.Error
+	16,  // 79: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	18,  // 80: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	12,  // 81: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	21,  // 82: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	23,  // 83: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	25,  // 84: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	12,  // 85: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	12,  // 86: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	12,  // 87: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	12,  // 88: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	12,  // 89: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	12,  // 90: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	12,  // 91: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	36,  // 92: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	12,  // 93: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	39,  // 94: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	154, // 95: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	156, // 96: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	12,  // 97: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	160, // 98: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	12,  // 99: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	12,  // 100: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	12,  // 101: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	180, // 102: muster.v1.Reply.push:type_name -> muster.v1.Push
+	42,  // 103: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	42,  // 104: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	100, // 105: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	147, // 106: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	42,  // 107: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	12,  // 108: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	42,  // 109: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	42,  // 110: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	97,  // 111: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	94,  // 112: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	111, // 113: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	113, // 114: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	115, // 115: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	118, // 116: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	12,  // 117: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	144, // 118: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	143, // 119: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	12,  // 120: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	42,  // 121: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	12,  // 122: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	103, // 123: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	106, // 124: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	100, // 125: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	100, // 126: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	12,  // 127: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	139, // 128: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	120, // 129: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	127, // 130: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	130, // 131: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	133, // 132: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	12,  // 133: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	42,  // 134: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	42,  // 135: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	42,  // 136: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	42,  // 137: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	90,  // 138: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	12,  // 139: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	42,  // 140: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	12,  // 141: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	166, // 142: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	79,  // 143: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	59,  // 144: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	63,  // 145: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	12,  // 146: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	69,  // 147: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	72,  // 148: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	12,  // 149: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	66,  // 150: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	12,  // 151: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	12,  // 152: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	125, // 153: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	80,  // 154: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 155: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	35,  // 156: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	15,  // 157: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	172, // 158: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	36,  // 159: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	173, // 160: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	167, // 161: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	143, // 162: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	172, // 163: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	172, // 164: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	31,  // 165: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	31,  // 166: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	31,  // 167: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	31,  // 168: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	31,  // 169: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	31,  // 170: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	31,  // 171: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	33,  // 172: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	31,  // 173: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	170, // 174: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	13,  // 175: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	170, // 176: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	45,  // 177: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	43,  // 178: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	48,  // 179: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	45,  // 180: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	43,  // 181: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	53,  // 182: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	56,  // 183: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	45,  // 184: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	43,  // 185: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	46,  // 186: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	47,  // 187: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	50,  // 188: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	48,  // 189: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	54,  // 190: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	55,  // 191: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	57,  // 192: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	60,  // 193: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	63,  // 194: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	63,  // 195: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	64,  // 196: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	81,  // 197: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	64,  // 198: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	63,  // 199: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	67,  // 200: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	71,  // 201: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 202: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	75,  // 203: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	77,  // 204: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	78,  // 205: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	76,  // 206: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 207: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 208: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	78,  // 209: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	80,  // 210: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	81,  // 211: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	95,  // 212: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	45,  // 213: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	98,  // 214: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	101, // 215: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	104, // 216: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	107, // 217: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	101, // 218: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	118, // 219: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	148, // 220: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	121, // 221: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	148, // 222: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	134, // 223: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	99,  // 224: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	140, // 225: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	147, // 226: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	144, // 227: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	148, // 228: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	145, // 229: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	128, // 230: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	148, // 231: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 232: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	128, // 233: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	152, // 234: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	101, // 235: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	151, // 236: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	121, // 237: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	120, // 238: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 239: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	149, // 240: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	45,  // 241: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 242: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 243: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	157, // 244: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	157, // 245: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	162, // 246: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	169, // 247: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	168, // 248: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 249: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 250: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 251: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 252: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 253: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	171, // 254: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 255: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	172, // 256: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 257: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 258: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	170, // 259: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	170, // 260: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	176, // 261: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 262: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	172, // 263: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	173, // 264: muster.v1.Push.self:type_name -> muster.v1.Self
+	174, // 265: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	175, // 266: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	177, // 267: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	178, // 268: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	179, // 269: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	167, // 270: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	157, // 271: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	148, // 272: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	144, // 273: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	136, // 274: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	128, // 275: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	120, // 276: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	131, // 277: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	79,  // 278: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	63,  // 279: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	150, // 280: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	181, // 281: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	181, // 282: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	181, // 283: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	181, // 284: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	181, // 285: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	181, // 286: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 287: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 288: muster.v1.http:type_name -> muster.v1.Route
+	289, // [289:289] is the sub-list for method output_type
+	289, // [289:289] is the sub-list for method input_type
+	287, // [287:289] is the sub-list for extension type_name
+	281, // [281:287] is the sub-list for extension extendee
+	0,   // [0:281] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -18667,6 +19281,8 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Conversation)(nil),
 		(*Command_RoomSet)(nil),
 		(*Command_RoomEnd)(nil),
+		(*Command_Upload)(nil),
+		(*Command_Download)(nil),
 		(*Command_Edit)(nil),
 		(*Command_Delete)(nil),
 		(*Command_Cast)(nil),
@@ -18743,6 +19359,8 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Conversation)(nil),
 		(*Reply_RoomSet)(nil),
 		(*Reply_RoomEnd)(nil),
+		(*Reply_Upload)(nil),
+		(*Reply_Download)(nil),
 		(*Reply_Edit)(nil),
 		(*Reply_Delete)(nil),
 		(*Reply_Cast)(nil),
@@ -18781,15 +19399,15 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[38].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[58].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[80].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[122].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[131].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[129].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[138].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   166,
+			NumMessages:   173,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

@@ -51,6 +51,7 @@ type Member struct {
 	Draining    bool
 	Wire        [2]uint8 // oldest and newest version of envelopes that it speaks; 0, 0: it does not say
 	AnyUser     bool     // it takes any printable text as the id of a user; older builds do not
+	Files       bool     // it has a bucket for attachments
 }
 
 const (
@@ -133,6 +134,7 @@ const (
 	fieldLeaving
 	fieldWire
 	fieldAnyUser
+	fieldFiles
 )
 
 // encodeMeta leaves out what memberlist carries itself: name, incarnation and gossip address.
@@ -160,6 +162,7 @@ func encodeMeta(m *Member, leaving bool) ([]byte, error) {
 	number(fieldLeaving, protowire.EncodeBool(leaving))
 	number(fieldWire, uint64(m.Wire[0])<<8|uint64(m.Wire[1]))
 	number(fieldAnyUser, protowire.EncodeBool(m.AnyUser))
+	number(fieldFiles, protowire.EncodeBool(m.Files))
 	if len(b) > memberlist.MetaMaxSize {
 		return nil, fmt.Errorf("gossip: the metadata of node %s has %d bytes, but the maximum is %d; shorten one "+
 			"of these: zone (%d bytes), version (%d), actor address (%d), raft address (%d), cluster id (%d)",
@@ -223,6 +226,8 @@ func (m *Member) set(f protowire.Number, number uint64, text string) (leaving bo
 		m.Wire = [2]uint8{uint8(number >> 8), uint8(number)}
 	case fieldAnyUser:
 		m.AnyUser = number != 0
+	case fieldFiles:
+		m.Files = number != 0
 	case fieldLeaving:
 		return number != 0
 	}

@@ -28,6 +28,7 @@ var topics = []topic{
 	{"presence", "Presence and timeouts"},
 	{"privacy", "Privacy"},
 	{"rooms", "Rooms, outbox and games"},
+	{"files", "Attachments"},
 	{"webhooks", "Events, webhooks and moderation"},
 	{"push", "Push notifications"},
 	{"pusher", "Pusher compatibility"},

@@ -99,6 +99,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "Web Push delivery from {{ $labels.instance }} to {{ $labels.service }} is more than 5 minutes behind"}
+      - alert: MusterFileStoreFailing
+        expr: increase(muster_files_operations_total{outcome="error"}[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The operation {{ $labels.operation }} on the file store keeps failing on {{ $labels.instance }}"}
       - alert: MusterLogDropped
         expr: increase(muster_log_dropped_total[10m]) > 0
         labels: {severity: warning}

@@ -53,6 +53,7 @@ type Config struct {
 	AnyUser      func() bool              // as that of edge.Config
 	Subscription func(token string) error // likewise
 	GameSecrets  []string                 // likewise
+	Files        request.FileStore        // likewise
 
 	Gatherer   prometheus.Gatherer   // what /metrics shows; nil: no /metrics
 	Registerer prometheus.Registerer // where the API's own metrics go; nil: nowhere

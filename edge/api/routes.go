@@ -341,6 +341,37 @@ func (a *API) addCommandRoutes() {
 	}, a.endRoom)
 
 	handle(a, huma.Operation{
+		OperationID: "create-upload", Method: "POST", Path: "/v1/rooms/{room}/uploads", Tags: []string{"persistent rooms"},
+		Summary:     "Get a URL to upload a file to",
+		Description: "Upload the file with PUT, and then send its ID in the files of a message, as the same user.",
+		RequestBody: commandBody(new(wire.Upload), "room", "user"),
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		Body command[wire.Upload, *wire.Upload]
+	}) (reply[wire.UploadReply, *wire.UploadReply], error) {
+		m := in.Body.message()
+		m.Room = in.Room
+		m.ClientId = newID(m.ClientId)
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Upload{Upload: m}})
+		return reply[wire.UploadReply, *wire.UploadReply]{r.GetUpload()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "message-files", Method: "GET", Path: "/v1/rooms/{room}/messages/{offset}/files", Tags: []string{"persistent rooms"},
+		Summary:     "Get download URLs for a message's files",
+		Description: "",
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		OffsetPath
+	}) (reply[wire.DownloadReply, *wire.DownloadReply], error) {
+		m := new(wire.Download)
+		m.Room = in.Room
+		m.Offset = in.Offset
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Download{Download: m}})
+		return reply[wire.DownloadReply, *wire.DownloadReply]{r.GetDownload()}, err
+	})
+
+	handle(a, huma.Operation{
 		OperationID: "edit", Method: "PUT", Path: "/v1/rooms/{room}/messages/{offset}", Tags: []string{"persistent rooms"},
 		Summary:     "Edit a message",
 		Description: "Replaces the message's body and notifies the members. History returns the new body from then on.",

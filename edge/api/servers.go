@@ -21,6 +21,7 @@ import (
 var serverRoutes = []string{
 	"GET /v1/rooms/{room}", "POST /v1/rooms/{room}", "DELETE /v1/rooms/{room}",
 	"GET /v1/rooms/{room}/messages", "POST /v1/rooms/{room}/messages", "POST /v1/rooms/{room}/casts",
+	"GET /v1/rooms/{room}/messages/{offset}/files",
 	"GET /v1/rooms/{room}/members", "POST /v1/rooms/{room}/members/remove",
 	"POST /v1/rooms/{room}/seats", "POST /v1/rooms/{room}/reservations", "POST /v1/lobbies/{room}/server",
 }

@@ -21,10 +21,14 @@ import (
 //go:embed assets
 var assets embed.FS
 
-// Everything comes from the page's own origin, and nothing is inline. The chat shows itself in a frame.
-const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
-	"connect-src 'self'; frame-src 'self'; frame-ancestors 'self'; base-uri 'none'; form-action 'self'; " +
-	"require-trusted-types-for 'script'; trusted-types default"
+// contentSecurityPolicy allows nothing inline, and nothing from another origin except attachments. The chat shows
+// itself in a frame, and previews a picture from a blob while it is uploaded.
+func contentSecurityPolicy(fileOrigin string) string {
+	files := strings.TrimSpace("'self' " + fileOrigin)
+	return "default-src 'none'; script-src 'self'; style-src 'self'; img-src " + files + " blob:; " +
+		"connect-src " + files + "; frame-src 'self'; frame-ancestors 'self'; base-uri 'none'; form-action 'self'; " +
+		"require-trusted-types-for 'script'; trusted-types default"
+}
 
 // mediaTypes are those of the assets that are served under their own names.
 var mediaTypes = map[string]string{
@@ -42,6 +46,8 @@ var Caps = auth.All()
 type Options struct {
 	// Token makes a client token for a user, with Caps. It must be set.
 	Token func(user string) (token string, err error)
+	// FileOrigin is the origin of the URLs of attachments, unless that is the page's own.
+	FileOrigin string
 }
 
 // Handler serves the chat at /, the page about presence at /presence, /game, /desk, their assets, the JavaScript
@@ -66,7 +72,7 @@ func Handler(o Options) http.Handler {
 	sameOrigin := http.NewCrossOriginProtection()
 	sameOrigin.SetDenyHandler(refused)
 	mux.Handle("POST /demo/token", sameOrigin.Handler(token(o.Token)))
-	return secure(mux)
+	return secure(mux, contentSecurityPolicy(o.FileOrigin))
 }
 
 // page serves a page to who has signed in by ?as=name, and the welcome to others.
@@ -105,10 +111,10 @@ func file(name string) []byte {
 }
 
 // secure sets the headers that keep the page to itself.
-func secure(h http.Handler) http.Handler {
+func secure(h http.Handler, policy string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		head := w.Header()
-		head.Set("Content-Security-Policy", contentSecurityPolicy)
+		head.Set("Content-Security-Policy", policy)
 		head.Set("X-Content-Type-Options", "nosniff")
 		head.Set("Referrer-Policy", "no-referrer")
 		head.Set("Cross-Origin-Opener-Policy", "same-origin")

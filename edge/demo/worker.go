@@ -9,9 +9,6 @@ import (
 // Worker serves the service worker of the JavaScript client, which pages in production may use, too.
 func Worker() http.Handler {
 	script := static("text/javascript; charset=utf-8", js.Worker)
-	return secure(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		// A worker has the policy of its script, and the page says where it gets tokens and sends commands.
-		w.Header().Set("Content-Security-Policy", "default-src 'none'; connect-src *")
-		script.ServeHTTP(w, r)
-	}))
+	// A worker has the policy of its script, and the page says where it gets tokens and sends commands.
+	return secure(script, "default-src 'none'; connect-src *")
 }

@@ -29,6 +29,7 @@ type Caller struct {
 
 	AnyUser      func() bool              // reports whether all nodes are upgraded; see User and Document
 	Subscription func(token string) error // validates a browser's push subscription; nil if Web Push is off
+	Files        FileStore                // nil if attachments are off
 }
 
 // Command validates and routes the requests of one method. [Table] has one for each method that the schema declares.

@@ -37,7 +37,7 @@ func TestCore(t *testing.T) {
 func TestRoomIsAlwaysValidated(t *testing.T) {
 	from := Caller{App: "app", User: "ann", AnyUser: func() bool { return true }}
 	for _, entry := range Table {
-		if entry.Spec.Owner != wire.CommandSpec_ROOM {
+		if !entry.namesRoom() {
 			continue
 		}
 		for room, valid := range map[string]bool{"team:a": true, "": false, "no kind": false} {

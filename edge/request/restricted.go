@@ -72,7 +72,7 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 		return !slices.ContainsFunc(m.Histories.Rooms, func(at *wire.RoomOffset) bool { return !o.Has(at.Room) })
 	}
 	room, _ := line.address(from, c)
-	return line.Spec.Owner == wire.CommandSpec_ROOM && o.Has(room)
+	return line.namesRoom() && o.Has(room)
 }
 
 // bringsInOthers reports whether a command gives another user a membership, a seat or an invite. A game server may
@@ -80,5 +80,6 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 func bringsInOthers(from Caller, c *wire.Command) bool {
 	_, server := wire.LaunchOf(from.User)
 	return c.GetRoomAdd() != nil || len(c.GetRoomCreate().GetMembers()) > 0 || c.GetSend().GetUser() != "" ||
-		c.GetLobbyReserve() != nil && !server || c.GetLobbyInvite() != nil || partyOf(c) != ""
+		c.GetLobbyReserve() != nil && !server || c.GetLobbyInvite() != nil || partyOf(c) != "" ||
+		c.GetUpload().GetUser() != ""
 }

@@ -126,7 +126,8 @@ func checkSend(from Caller, m *wire.Send) *Fault {
 	if len(m.Mentions) > wire.MaxMentions {
 		return Bad("send.mentions: at most %d mentions are allowed", wire.MaxMentions)
 	}
-	return cmp.Or(from.users("send.mentions", m.Mentions), checkBody(from, m.Body).In("send.body"))
+	return cmp.Or(from.users("send.mentions", m.Mentions), checkBody(from, m.Body).In("send.body"),
+		checkFileIDs(from, m.Files))
 }
 
 func checkEdit(from Caller, m *wire.Edit) *Fault {

@@ -135,7 +135,7 @@ func (l *Command) address(from Caller, c *wire.Command) (room, clientID string) 
 		room = m.(interface{ GetPool() string }).GetPool()
 	case wire.CommandSpec_REPORTS:
 		room = reviewQueue
-	case wire.CommandSpec_ROOM:
+	case wire.CommandSpec_ROOM, wire.CommandSpec_FILES:
 		if create := c.GetRoomCreate(); create != nil {
 			return createdRoom(from, create)
 		}
@@ -145,6 +145,11 @@ func (l *Command) address(from Caller, c *wire.Command) (room, clientID string) 
 		}
 	}
 	return room, clientID
+}
+
+// namesRoom reports whether the command is addressed to a persistent room.
+func (l *Command) namesRoom() bool {
+	return l.Spec.Owner == wire.CommandSpec_ROOM || l.Spec.Owner == wire.CommandSpec_FILES
 }
 
 // directUser returns the other user of the direct room that a message addresses, and whether it can address one.
@@ -159,7 +164,7 @@ func directUser(m any) (user string, can bool) {
 // checkRoom validates the room that a command addresses. room.create and room.join need not name one, so their own
 // validators do this.
 func (l *Command) checkRoom(from Caller, c *wire.Command) *Fault {
-	if l.Spec.Owner != wire.CommandSpec_ROOM || c.GetRoomCreate() != nil || c.GetRoomJoin() != nil {
+	if !l.namesRoom() || c.GetRoomCreate() != nil || c.GetRoomJoin() != nil {
 		return nil
 	}
 	m := l.message(c)

@@ -51,6 +51,8 @@ var Table = []*Command{
 	declare("conversation", (*wire.Command).GetConversation, checkConversationSet),
 	declare("room.set", (*wire.Command).GetRoomSet, checkRoomSet),
 	declare("room.end", (*wire.Command).GetRoomEnd, nil),
+	declare("upload", (*wire.Command).GetUpload, checkUpload),
+	declare("download", (*wire.Command).GetDownload, checkDownload),
 	declare("edit", (*wire.Command).GetEdit, checkEdit),
 	declare("delete", (*wire.Command).GetDelete, nil),
 	declare("cast", (*wire.Command).GetCast, checkCast),

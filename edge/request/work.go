@@ -17,6 +17,8 @@ func Work(c *wire.Command) int {
 		return link.WorkPerLookup * (len(m.Watch.Add) + len(m.Watch.Remove))
 	case *wire.Command_Query:
 		return link.WorkPerLookup * len(m.Query.Users)
+	case *wire.Command_Send:
+		return link.WorkPerFile * len(m.Send.Files)
 	case *wire.Command_Ack:
 		return link.WorkPerRoom * len(m.Ack.Rooms)
 	case *wire.Command_Histories:

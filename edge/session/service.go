@@ -32,6 +32,7 @@ type Config struct {
 	ClientRooms  bool
 	Check        runner.Moderation
 	Subscription func(token string) error
+	Files        request.FileStore
 	MaxWatches   int
 
 	PingInterval, IdleAfter, AttachTimeout time.Duration
@@ -160,7 +161,7 @@ func (d *Dispatcher) home(s *conn.Socket) *Service { return d.Services.Of(s.User
 func (d *Dispatcher) caller(s *conn.Socket) request.Caller {
 	return request.Caller{
 		App: s.User.Key.App, User: s.User.Key.ID, Device: s.Session.Device, Sessionless: s.Is(conn.Sessionless),
-		AnyUser: d.cfg.AnyUser, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription,
+		AnyUser: d.cfg.AnyUser, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription, Files: d.cfg.Files,
 	}
 }
 

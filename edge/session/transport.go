@@ -66,8 +66,10 @@ func (x *socketCommand) forward() {
 }
 
 func (x *socketCommand) Hold() {
-	x.holding = true
-	holdBehind(x.s, x.Command)
+	if !x.holding { // a second hold would drop the commands that already wait
+		x.holding = true
+		holdBehind(x.s, x.Command)
+	}
 }
 
 // handOver runs a step after which x may belong to another hub, and then resumes the commands that x has held back.

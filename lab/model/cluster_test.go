@@ -48,6 +48,7 @@ func startCluster(t *testing.T) *cluster {
 		"--room-events", "*", "--webpush-subject", "mailto:ops@example.com", "--user-rate", "100000",
 		"--ping", "4m", "--pong", "1m", "--listed-rooms", "*",
 	}
+	flags = append(flags, startBucket(t)...)
 	processes := testkit.NewCluster(t)
 	c.nodes = [2]*testkit.Member{
 		processes.Add("n1", "--data", t.TempDir(), "--bind", "127.0.0.1"), processes.Add("e1", "--role", "edge"),

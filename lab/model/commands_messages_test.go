@@ -75,6 +75,7 @@ func generateSend(t *turn, m *room) object {
 	case n == 4:
 		args["mentions"] = t.others()
 	}
+	t.attachUpload(m, args)
 	return args
 }
 
@@ -89,6 +90,7 @@ func messageSent(r *run, s *step) {
 		return
 	}
 	m := r.addMessage(s, s.reply.object, s.args.str("body"))
+	r.filesSent(s, m)
 	m.streamed, m.open = s.args.flag("open"), s.args.flag("open")
 	// Only a message that the sender can see has a thread for them.
 	if parent := s.room.messageAt(s.args.num("reply_to")); parent != nil && parent.contentFor(s.user) != nil {

@@ -17,6 +17,7 @@ type room struct {
 	born     time.Time
 	view     *roomView
 	messages []*message
+	uploads  []*upload
 	readUpTo map[*user]int64 // the highest offset at which each user has read or written
 	code     *marker
 

@@ -75,7 +75,7 @@ func checkSilence(r *run, s *step) {
 	if !before.isMuted(s.user) && !(before.isClosed() && after.isClosed()) {
 		return
 	}
-	writes := s.posted || slices.Contains([]string{"edit", "append", "cast", "pin"}, s.method) ||
+	writes := s.posted || slices.Contains([]string{"edit", "append", "cast", "pin", "upload"}, s.method) ||
 		s.method == "send" && !s.args.has("due") || s.method == "react" && !s.args.flag("end")
 	if s.method == "room.set" && !s.args.has("settings") {
 		writes = slices.ContainsFunc(entriesSince(after.log, before), func(e object) bool { return e.has("changed") })

@@ -53,7 +53,7 @@ func worksWithoutSession(method string) bool {
 func actsAsUser(method string) bool {
 	spec := wire.SpecOf(method)
 	switch spec.GetOwner() {
-	case wire.CommandSpec_ROOM, wire.CommandSpec_QUEUE, wire.CommandSpec_REPORTS:
+	case wire.CommandSpec_ROOM, wire.CommandSpec_QUEUE, wire.CommandSpec_REPORTS, wire.CommandSpec_FILES:
 		return spec.GetPermission() != wire.CommandSpec_BACKEND
 	}
 	return isUserRoute(routesOf(method)[0])

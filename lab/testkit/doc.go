@@ -10,5 +10,6 @@
 //	browser.go, tab.go         Chromium and its tabs
 //	conditions.go, push.go     JavaScript conditions on a page; Web Push in a tab
 //	blocks.go, releases.go     the code blocks of a documentation page; the public names of earlier releases
+//	s3.go                      SeaweedFS as an S3 server
 //	ports.go, wait.go, data.go free ports; polling; data directories and certificates
 package testkit

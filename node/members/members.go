@@ -43,6 +43,7 @@ type Config struct {
 	Records meta.Versions       // of this build
 	Written func(version uint8) // every node may write records in this version; nil: nobody asks
 	AnyUser bool                // this build takes any printable text as the id of a user
+	Files   bool                // this node has a bucket for attachments
 	Fatal   func(error)         // the node can never belong to the cluster; nil: it says so and goes on
 
 	Dir    string             // for what a bootstrap must remember; cores
@@ -120,7 +121,7 @@ func Start(cfg Config) (_ *Node, err error) {
 		n.cfg.Wire = [2]uint8{stream.OldestWire, stream.NewestWire}
 	}
 	n.self = gossip.Member{
-		Wire: n.cfg.Wire, AnyUser: cfg.AnyUser,
+		Wire: n.cfg.Wire, AnyUser: cfg.AnyUser, Files: cfg.Files,
 		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone, Version: cfg.Version, Expect: cfg.Expect,
 	}
 	if cfg.Core {

@@ -117,6 +117,11 @@ func (n *Node) AnyUser() bool {
 	return !n.gossip.Any(func(m gossip.Member) bool { return !m.AnyUser && n.ours(m) })
 }
 
+// AllHaveFiles reports whether all nodes have a bucket for attachments. No node of an earlier release has one.
+func (n *Node) AllHaveFiles() bool {
+	return !n.gossip.Any(func(m gossip.Member) bool { return !m.Files && n.ours(m) })
+}
+
 func (n *Node) superseded(node uint64) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -7,8 +7,8 @@ import (
 	"muster/actors/core"
 )
 
-// Key prefixes of a room's rows. An uppercase prefix is followed by a number. The kernel also uses 'k', and a lobby
-// uses 'i', 'l', 't' and 'w'.
+// Key prefixes of a room's rows. An uppercase prefix is followed by a number. The kernel also uses 'k', package files
+// uses 'F', and a lobby uses 'i', 'l', 't' and 'w'.
 const (
 	OfSettings  = 's'
 	OfDocument  = 'd'

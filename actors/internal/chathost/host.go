@@ -9,6 +9,7 @@ import (
 	"muster/actors/chat/locks"
 	"muster/actors/chat/receipts"
 	"muster/actors/core"
+	"muster/actors/files"
 	"muster/actors/internal/occupancyhost"
 	"muster/actors/kernel"
 	"muster/actors/shard"
@@ -31,6 +32,7 @@ type Room interface {
 	ShowsTyping(now time.Time, user string, rows core.Rows) bool
 	Conversation(user string, rows core.Rows) *wire.Conversation
 	Large() bool
+	AuthorizeUpload(now time.Time, in *kernel.Input, rows core.Rows) kernel.Reply
 }
 
 // Host runs the persistent rooms of one shard.
@@ -38,7 +40,8 @@ type Room interface {
 // Subscriptions are soft state that edge nodes announce, and they do not activate a room. A subscription caches its
 // room only while that is inactive, so the cache is never stale.
 type Host struct {
-	Config *Config
+	Config  *Config
+	Uploads *shard.DurableKind // set by package fileshost
 
 	shard         *shard.Shard
 	occupancy     *occupancyhost.Host
@@ -99,6 +102,7 @@ func (h *Host) Env(step *shard.DurableStep) chat.Env {
 		Defaults: wire.DefaultsOf(h.Config.Defaults, wire.KindOf(step.Key.User)), Push: h.Config.Push,
 		NamedUsers: h.Config.NamedUsers, RoomsExhausted: act.GetRoomsExhausted(),
 		LobbiesExhausted: act.GetLobbiesExhausted(), Locked: h.Config.Locks.Of(wire.KindOf(step.Key.User))}
+	env.Unsent = files.Unsent{Actors: h.Uploads, Room: step.Key}
 	if v := act.GetViewers(); v != nil {
 		env.Viewers = &receipts.Viewers{Everyone: v.Everyone, But: v.But, Invisible: v.Invisible}
 	}

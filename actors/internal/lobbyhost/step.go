@@ -111,6 +111,7 @@ func effectsOf(step *shard.DurableStep) *lobby.Effects {
 func (h *host) index(step *shard.DurableStep, writes []row.Write) (all []row.Write, force bool) {
 	e := effectsOf(step)
 	writes = conversationshost.AppendIndex(writes, step.Key, e.Index)
+	writes = row.Puts(writes, h.Chat.Uploads.Actor(step.Key), e.Uploads)
 	if e.Listing != nil {
 		writes = directoryhost.AppendIndex(writes, step.Key, e.Listing)
 	}

@@ -86,6 +86,8 @@ namespace Muster {
 		public ConversationSet Conversation;
 		public RoomSet RoomSet;
 		public RoomEnd RoomEnd;
+		public Upload Upload;
+		public Download Download;
 		public Edit Edit;
 		public Delete Delete;
 		public Cast Cast;
@@ -163,6 +165,8 @@ namespace Muster {
 			Conversation = Muster.ConversationSet.FromJson(json["conversation"]),
 			RoomSet = Muster.RoomSet.FromJson(json["room.set"]),
 			RoomEnd = Muster.RoomEnd.FromJson(json["room.end"]),
+			Upload = Muster.Upload.FromJson(json["upload"]),
+			Download = Muster.Download.FromJson(json["download"]),
 			Edit = Muster.Edit.FromJson(json["edit"]),
 			Delete = Muster.Delete.FromJson(json["delete"]),
 			Cast = Muster.Cast.FromJson(json["cast"]),
@@ -241,6 +245,8 @@ namespace Muster {
 			Codec.Put(json, "conversation", Conversation);
 			Codec.Put(json, "room.set", RoomSet);
 			Codec.Put(json, "room.end", RoomEnd);
+			Codec.Put(json, "upload", Upload);
+			Codec.Put(json, "download", Download);
 			Codec.Put(json, "edit", Edit);
 			Codec.Put(json, "delete", Delete);
 			Codec.Put(json, "cast", Cast);
@@ -323,6 +329,8 @@ namespace Muster {
 		public Empty Conversation;
 		public RoomState RoomSet;
 		public Empty RoomEnd;
+		public UploadReply Upload;
+		public DownloadReply Download;
 		public SendReply Edit;
 		public SendReply Delete;
 		public Empty Cast;
@@ -400,6 +408,8 @@ namespace Muster {
 			Conversation = Muster.Empty.FromJson(json["conversation"]),
 			RoomSet = Muster.RoomState.FromJson(json["room.set"]),
 			RoomEnd = Muster.Empty.FromJson(json["room.end"]),
+			Upload = Muster.UploadReply.FromJson(json["upload"]),
+			Download = Muster.DownloadReply.FromJson(json["download"]),
 			Edit = Muster.SendReply.FromJson(json["edit"]),
 			Delete = Muster.SendReply.FromJson(json["delete"]),
 			Cast = Muster.Empty.FromJson(json["cast"]),
@@ -478,6 +488,8 @@ namespace Muster {
 			Codec.Put(json, "conversation", Conversation);
 			Codec.Put(json, "room.set", RoomSet);
 			Codec.Put(json, "room.end", RoomEnd);
+			Codec.Put(json, "upload", Upload);
+			Codec.Put(json, "download", Download);
 			Codec.Put(json, "edit", Edit);
 			Codec.Put(json, "delete", Delete);
 			Codec.Put(json, "cast", Cast);
@@ -3427,6 +3439,8 @@ namespace Muster {
 		public bool Open;
 		/// <summary>Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the user's conversations. Manage scheduled messages with the `scheduled` command.</summary>
 		public ulong Due;
+		/// <summary>The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can attach it to only one message.</summary>
+		public List<string> Files = new List<string>();
 
 		internal override string Method => "send";
 		internal override Repeat Repeat => Repeat.UnderOneId;
@@ -3442,6 +3456,7 @@ namespace Muster {
 			Read = Codec.Uint64(json["read"]),
 			Open = Codec.Bool(json["open"]),
 			Due = Codec.Uint64(json["due"]),
+			Files = Codec.List(json["files"], v => Codec.String(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -3455,6 +3470,7 @@ namespace Muster {
 			Codec.Put(json, "read", Read);
 			Codec.Put(json, "open", Open);
 			Codec.Put(json, "due", Due);
+			Codec.Put(json, "files", Files);
 			return json;
 		}
 	}
@@ -3482,6 +3498,181 @@ namespace Muster {
 			Codec.Put(json, "epoch", Epoch);
 			Codec.Put(json, "offset", Offset);
 			Codec.Put(json, "at", At);
+			return json;
+		}
+	}
+
+	/// <summary>Attachment describes a file of a message.</summary>
+	public sealed class Attachment : Message {
+		/// <summary>The file's ID.</summary>
+		public string Id = "";
+		/// <summary>The file name that the sender gave. Treat it as text from a user.</summary>
+		public string Name = "";
+		/// <summary>The media type that the sender gave, such as `image/png`. Muster does not compare it with the content.</summary>
+		public string Type = "";
+		/// <summary>The size in bytes.</summary>
+		public ulong Size;
+
+		public static Attachment FromJson(JsonValue json) => !Codec.Has(json) ? null : new Attachment {
+			Id = Codec.String(json["id"]),
+			Name = Codec.String(json["name"]),
+			Type = Codec.String(json["type"]),
+			Size = Codec.Uint64(json["size"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "id", Id);
+			Codec.Put(json, "name", Name);
+			Codec.Put(json, "type", Type);
+			Codec.Put(json, "size", Size);
+			return json;
+		}
+	}
+
+	/// <summary>Upload reserves a file for a message and returns the URL to upload it to. It requires the same access as `send`. A file that is not sent within 6 hours is deleted.</summary>
+	public sealed class Upload : Request<UploadReply> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file.</summary>
+		public string ClientId = "";
+		/// <summary>The file name: at most 255 bytes, without slashes, backslashes or control characters.</summary>
+		public string Name = "";
+		/// <summary>The media type, such as `image/png`. The default is `application/octet-stream`.</summary>
+		public string Type = "";
+		/// <summary>The exact size in bytes, at least 1.</summary>
+		public ulong Size;
+		/// <summary>Use the direct room with this user, instead of naming a `room`. The room need not exist yet.</summary>
+		public string User = "";
+
+		internal override string Method => "upload";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override UploadReply AnswerIn(Reply reply) => reply.Upload;
+		public static Upload FromJson(JsonValue json) => !Codec.Has(json) ? null : new Upload {
+			Room = Codec.String(json["room"]),
+			ClientId = Codec.String(json["client_id"]),
+			Name = Codec.String(json["name"]),
+			Type = Codec.String(json["type"]),
+			Size = Codec.Uint64(json["size"]),
+			User = Codec.String(json["user"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "client_id", ClientId);
+			Codec.Put(json, "name", Name);
+			Codec.Put(json, "type", Type);
+			Codec.Put(json, "size", Size);
+			Codec.Put(json, "user", User);
+			return json;
+		}
+	}
+
+	/// <summary>UploadReply describes the HTTP PUT request that uploads a file. The status 412 means that the file is already stored.</summary>
+	public sealed class UploadReply : Message {
+		/// <summary>The file. Pass its `id` in the `files` of `send` after the upload.</summary>
+		public Attachment File;
+		/// <summary>Where to send the file. If it is only a path, resolve it against the URL of the server that sent this reply.</summary>
+		public string Url = "";
+		/// <summary>The headers that the request must have, besides `Content-Length`.</summary>
+		public List<UploadHeader> Headers = new List<UploadHeader>();
+		/// <summary>When the URL expires, in Unix milliseconds.</summary>
+		public ulong ExpiresAt;
+
+		public static UploadReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new UploadReply {
+			File = Muster.Attachment.FromJson(json["file"]),
+			Url = Codec.String(json["url"]),
+			Headers = Codec.List(json["headers"], v => Muster.UploadHeader.FromJson(v)),
+			ExpiresAt = Codec.Uint64(json["expires_at"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "file", File);
+			Codec.Put(json, "url", Url);
+			Codec.Put(json, "headers", Headers);
+			Codec.Put(json, "expires_at", ExpiresAt);
+			return json;
+		}
+	}
+
+	/// <summary>UploadHeader is an HTTP header of an upload.</summary>
+	public sealed class UploadHeader : Message {
+		/// <summary>The header's name.</summary>
+		public string Name = "";
+		/// <summary>The header's value.</summary>
+		public string Value = "";
+
+		public static UploadHeader FromJson(JsonValue json) => !Codec.Has(json) ? null : new UploadHeader {
+			Name = Codec.String(json["name"]),
+			Value = Codec.String(json["value"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "name", Name);
+			Codec.Put(json, "value", Value);
+			return json;
+		}
+	}
+
+	/// <summary>Download returns temporary URLs for the files of a message. The caller must be able to read the message with `history`.</summary>
+	public sealed class Download : Request<DownloadReply> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>The offset of the message.</summary>
+		public ulong Offset;
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+
+		internal override string Method => "download";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override DownloadReply AnswerIn(Reply reply) => reply.Download;
+		public static Download FromJson(JsonValue json) => !Codec.Has(json) ? null : new Download {
+			Room = Codec.String(json["room"]),
+			Offset = Codec.Uint64(json["offset"]),
+			User = Codec.String(json["user"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "user", User);
+			return json;
+		}
+	}
+
+	/// <summary>DownloadReply has a URL for each file of a message.</summary>
+	public sealed class DownloadReply : Message {
+		/// <summary>The files, in the order of the message.</summary>
+		public List<DownloadLink> Files = new List<DownloadLink>();
+		/// <summary>When the URLs expire, in Unix milliseconds: in 5 to 10 minutes.</summary>
+		public ulong ExpiresAt;
+
+		public static DownloadReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new DownloadReply {
+			Files = Codec.List(json["files"], v => Muster.DownloadLink.FromJson(v)),
+			ExpiresAt = Codec.Uint64(json["expires_at"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "files", Files);
+			Codec.Put(json, "expires_at", ExpiresAt);
+			return json;
+		}
+	}
+
+	/// <summary>DownloadLink is a file with its temporary URL.</summary>
+	public sealed class DownloadLink : Message {
+		/// <summary>The file.</summary>
+		public Attachment File;
+		/// <summary>Where to get the file, without further credentials. If it is only a path, resolve it against the URL of the server that sent this reply.</summary>
+		public string Url = "";
+
+		public static DownloadLink FromJson(JsonValue json) => !Codec.Has(json) ? null : new DownloadLink {
+			File = Muster.Attachment.FromJson(json["file"]),
+			Url = Codec.String(json["url"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "file", File);
+			Codec.Put(json, "url", Url);
 			return json;
 		}
 	}
@@ -4664,6 +4855,8 @@ namespace Muster {
 		public bool Deleted;
 		/// <summary>The members that the message mentions. The value `room` stands for all members.</summary>
 		public List<string> Mentions = new List<string>();
+		/// <summary>The message's files. Get their URLs with `download`. An edit keeps them, so an edit event does not repeat them. A deleted message has none.</summary>
+		public List<Attachment> Files = new List<Attachment>();
 		/// <summary>The plain text that represents the message in conversation lists.</summary>
 		public string Preview = "";
 		/// <summary>Set on a room change event: the changes to the settings or the document. Only changes to the document's `public` and `members` parts are included.</summary>
@@ -4708,6 +4901,7 @@ namespace Muster {
 			EditedAt = Codec.Uint64(json["edited_at"]),
 			Deleted = Codec.Bool(json["deleted"]),
 			Mentions = Codec.List(json["mentions"], v => Codec.String(v)),
+			Files = Codec.List(json["files"], v => Muster.Attachment.FromJson(v)),
 			Preview = Codec.String(json["preview"]),
 			RoomChange = Muster.RoomChange.FromJson(json["changed"]),
 			Ended = Codec.Bool(json["ended"]),
@@ -4739,6 +4933,7 @@ namespace Muster {
 			Codec.Put(json, "edited_at", EditedAt);
 			Codec.Put(json, "deleted", Deleted);
 			Codec.Put(json, "mentions", Mentions);
+			Codec.Put(json, "files", Files);
 			Codec.Put(json, "preview", Preview);
 			Codec.Put(json, "changed", RoomChange);
 			Codec.Put(json, "ended", Ended);

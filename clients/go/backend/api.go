@@ -648,6 +648,15 @@ func (c *Client) Append(ctx context.Context, room string, offset int64, r Append
 	})
 }
 
+// MessageFiles calls GET /v1/rooms/{room}/messages/{offset}/files. Get download URLs for a message's files.
+func (c *Client) MessageFiles(ctx context.Context, room string, offset int64) (DownloadReply, error) {
+	return ask[DownloadReply](ctx, c, call{
+		method: "GET", path: "/v1/rooms/{room}/messages/{offset}/files",
+		args:   []any{room, offset},
+		asUser: true,
+	})
+}
+
 // UnpinMessage calls DELETE /v1/rooms/{room}/messages/{offset}/pin. Unpin a message. Unpinning a message that
 // is not pinned changes nothing.
 func (c *Client) UnpinMessage(ctx context.Context, room string, offset int64) error {
@@ -742,6 +751,18 @@ func (c *Client) Reserve(ctx context.Context, room string, r ReserveRequest) (Ro
 func (c *Client) Seat(ctx context.Context, room string, r SeatRequest) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/rooms/{room}/seats",
+		args:   []any{room},
+		body:   &r,
+		id:     &r.ClientID,
+		asUser: true,
+	})
+}
+
+// CreateUpload calls POST /v1/rooms/{room}/uploads. Get a URL to upload a file to. Upload the file with PUT,
+// and then send its ID in the files of a message, as the same user.
+func (c *Client) CreateUpload(ctx context.Context, room string, r CreateUploadRequest) (UploadReply, error) {
+	return ask[UploadReply](ctx, c, call{
+		method: "POST", path: "/v1/rooms/{room}/uploads",
 		args:   []any{room},
 		body:   &r,
 		id:     &r.ClientID,
@@ -1130,6 +1151,18 @@ type AppendRequest struct {
 	Text string `json:"text,omitzero"`
 }
 
+// Attachment describes a file of a message.
+type Attachment struct {
+	// The file's ID.
+	ID string `json:"id"`
+	// The file name that the sender gave. Treat it as text from a user.
+	Name string `json:"name"`
+	// The size in bytes.
+	Size int64 `json:"size"`
+	// The media type that the sender gave, such as `image/png`. Muster does not compare it with the content.
+	Type string `json:"type"`
+}
+
 // CastRequest holds the parameters of Cast.
 type CastRequest struct {
 	// The data to send: any JSON value of at most 1 KiB, or 8 KiB with `to`.
@@ -1405,6 +1438,18 @@ type CreateRoomRequest struct {
 	Type string `json:"type,omitzero"`
 }
 
+// CreateUploadRequest holds the parameters of CreateUpload.
+type CreateUploadRequest struct {
+	// An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file.
+	ClientID string `json:"client_id,omitzero"`
+	// The file name: at most 255 bytes, without slashes, backslashes or control characters.
+	Name string `json:"name"`
+	// The exact size in bytes, at least 1.
+	Size int64 `json:"size"`
+	// The media type, such as `image/png`. The default is `application/octet-stream`.
+	Type string `json:"type,omitzero"`
+}
+
 // DeadEventsRequest holds the parameters of DeadEvents.
 type DeadEventsRequest struct {
 	// The cursor of the previous response. If absent, reading starts at the oldest retained event.
@@ -1484,6 +1529,23 @@ type DiskUsage struct {
 	Shards []ShardUsage `json:"shards"`
 	// The sum over one replica of each measured shard.
 	Total UsageTotals `json:"total"`
+}
+
+// DownloadLink is a file with its temporary URL.
+type DownloadLink struct {
+	// The file.
+	File Attachment `json:"file"`
+	// Where to get the file, without further credentials. If it is only a path, resolve it against the URL of the
+	// server that sent this reply.
+	URL string `json:"url"`
+}
+
+// DownloadReply has a URL for each file of a message.
+type DownloadReply struct {
+	// When the URLs expire, in Unix milliseconds: in 5 to 10 minutes.
+	ExpiresAt int64 `json:"expires_at"`
+	// The files, in the order of the message.
+	Files []DownloadLink `json:"files,omitzero"`
 }
 
 // DrainNodeRequest holds the parameters of DrainNode.
@@ -2905,6 +2967,9 @@ type RoomMessage struct {
 	// In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks
 	// seats must then fetch a new snapshot.
 	Erased bool `json:"erased,omitzero"`
+	// The message's files. Get their URLs with `download`. An edit keeps them, so an edit event does not repeat
+	// them. A deleted message has none.
+	Files []Attachment `json:"files,omitzero"`
 	// The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true.
 	From string `json:"from,omitzero"`
 	// True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your
@@ -3180,6 +3245,9 @@ type Send struct {
 	// Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the
 	// user's conversations. Manage scheduled messages with the `scheduled` command.
 	Due int64 `json:"due,omitzero"`
+	// The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can
+	// attach it to only one message.
+	Files []string `json:"files,omitzero"`
 	// The members that the message mentions. At most 50; users who are not members are dropped. The value `room`
 	// mentions all members. In a room of more than 100 members, only moderators can use it.
 	Mentions []string `json:"mentions,omitzero"`
@@ -3225,6 +3293,9 @@ type SendRequest struct {
 	// Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the
 	// user's conversations. Manage scheduled messages with the `scheduled` command.
 	Due int64 `json:"due,omitzero"`
+	// The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can
+	// attach it to only one message.
+	Files []string `json:"files,omitzero"`
 	// The members that the message mentions. At most 50; users who are not members are dropped. The value `room`
 	// mentions all members. In a room of more than 100 members, only moderators can use it.
 	Mentions []string `json:"mentions,omitzero"`
@@ -3493,6 +3564,27 @@ type Traffic struct {
 	Actor  int64 `json:"actor"`
 	Gossip int64 `json:"gossip"`
 	Raft   int64 `json:"raft"`
+}
+
+// UploadHeader is an HTTP header of an upload.
+type UploadHeader struct {
+	// The header's name.
+	Name string `json:"name"`
+	// The header's value.
+	Value string `json:"value"`
+}
+
+// UploadReply describes the HTTP PUT request that uploads a file. The status 412 means that the file is
+// already stored.
+type UploadReply struct {
+	// When the URL expires, in Unix milliseconds.
+	ExpiresAt int64 `json:"expires_at"`
+	// The file. Pass its `id` in the `files` of `send` after the upload.
+	File Attachment `json:"file"`
+	// The headers that the request must have, besides `Content-Length`.
+	Headers []UploadHeader `json:"headers,omitzero"`
+	// Where to send the file. If it is only a path, resolve it against the URL of the server that sent this reply.
+	URL string `json:"url"`
 }
 
 // UsageRequest holds the parameters of Usage.

@@ -93,6 +93,7 @@ const IDEMPOTENT = [
 	"room.get",
 	"room.list",
 	"room.end",
+	"download",
 	"delete",
 	"append",
 	"lobby.token",
@@ -121,6 +122,7 @@ const DEDUPLICATED = [
 	"room.remove",
 	"conversation",
 	"room.set",
+	"upload",
 	"edit",
 	"react",
 	"room.mute",
@@ -2438,10 +2440,11 @@ var Sending = class {
 	}
 	#add(unsent, first = false) {
 		const { send, at, user } = unsent;
+		const { files: _ids, ...content } = send;
 		const item = {
 			unsent,
 			message: {
-				...send,
+				...content,
 				at,
 				from: user,
 				state: "sending"

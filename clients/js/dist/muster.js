@@ -108,6 +108,7 @@ const IDEMPOTENT = [
 	"room.get",
 	"room.list",
 	"room.end",
+	"download",
 	"delete",
 	"append",
 	"lobby.token",
@@ -136,6 +137,7 @@ const DEDUPLICATED = [
 	"room.remove",
 	"conversation",
 	"room.set",
+	"upload",
 	"edit",
 	"react",
 	"room.mute",
@@ -2707,10 +2709,11 @@ var Sending = class {
 	}
 	#add(unsent, first = false) {
 		const { send, at, user } = unsent;
+		const { files: _ids, ...content } = send;
 		const item = {
 			unsent,
 			message: {
-				...send,
+				...content,
 				at,
 				from: user,
 				state: "sending"

@@ -736,6 +736,14 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	messageFiles(room, offset, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/messages/{offset}/files",
+			args: [room, offset],
+			asUser: true
+		}, void 0, options);
+	}
 	unpinMessage(room, offset, options) {
 		return this.call({
 			method: "DELETE",
@@ -816,6 +824,16 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/rooms/{room}/seats",
+			args: [room],
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
+	createUpload(room, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/uploads",
 			args: [room],
 			body: true,
 			id: true,

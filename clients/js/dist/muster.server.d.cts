@@ -247,6 +247,8 @@ declare abstract class Operations {
     edit(room: string, offset: number, request: EditRequest, options?: CallOptions): Promise<SendReply>;
     /** Append text to a streamed message. */
     append(room: string, offset: number, request?: AppendRequest, options?: CallOptions): Promise<AppendReply>;
+    /** Get download URLs for a message's files. */
+    messageFiles(room: string, offset: number, options?: CallOptions): Promise<DownloadReply>;
     /** Unpin a message. Unpinning a message that is not pinned changes nothing. */
     unpinMessage(room: string, offset: number, options?: CallOptions): Promise<void>;
     /** Pin a message. Pinning a message that is already pinned changes nothing. */
@@ -265,6 +267,11 @@ declare abstract class Operations {
     reserve(room: string, request: ReserveRequest, options?: CallOptions): Promise<RoomState>;
     /** Move members between teams or update member data. All changes are applied atomically. */
     seat(room: string, request?: SeatRequest, options?: CallOptions): Promise<void>;
+    /**
+     * Get a URL to upload a file to. Upload the file with PUT, and then send its ID in the files of a message, as
+     * the same user.
+     */
+    createUpload(room: string, request: CreateUploadRequest, options?: CallOptions): Promise<UploadReply>;
     /**
      * Get disk usage by node, shard, app and room. Covers the whole cluster, and counts one replica of each shard.
      * Check missing_shards: the request succeeds even if some shards could not be measured. It takes at most 25
@@ -504,6 +511,17 @@ export interface AppendRequest {
     end?: boolean;
     /** The text to append. The complete text can be at most 64 KiB. */
     text?: string;
+}
+/** Attachment describes a file of a message. */
+export interface Attachment {
+    /** The file's ID. */
+    id: string;
+    /** The file name that the sender gave. Treat it as text from a user. */
+    name: string;
+    /** The size in bytes. */
+    size: number;
+    /** The media type that the sender gave, such as `image/png`. Muster does not compare it with the content. */
+    type: string;
 }
 /** CastRequest holds the parameters of Cast. */
 export interface CastRequest {
@@ -801,6 +819,17 @@ export interface CreateRoomRequest {
     /** For a lobby, the seat type (team) of the creator. */
     type?: string;
 }
+/** CreateUploadRequest holds the parameters of CreateUpload. */
+export interface CreateUploadRequest {
+    /** An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file. */
+    client_id?: string;
+    /** The file name: at most 255 bytes, without slashes, backslashes or control characters. */
+    name: string;
+    /** The exact size in bytes, at least 1. */
+    size: number;
+    /** The media type, such as `image/png`. The default is `application/octet-stream`. */
+    type?: string;
+}
 /** DeadEventsRequest holds the parameters of DeadEvents. */
 export interface DeadEventsRequest {
     /** The cursor of the previous response. If absent, reading starts at the oldest retained event. */
@@ -880,6 +909,23 @@ export interface DiskUsage {
     shards: ShardUsage[];
     /** The sum over one replica of each measured shard. */
     total: UsageTotals;
+}
+/** DownloadLink is a file with its temporary URL. */
+export interface DownloadLink {
+    /** The file. */
+    file: Attachment;
+    /**
+     * Where to get the file, without further credentials. If it is only a path, resolve it against the URL of the
+     * server that sent this reply.
+     */
+    url: string;
+}
+/** DownloadReply has a URL for each file of a message. */
+export interface DownloadReply {
+    /** When the URLs expire, in Unix milliseconds: in 5 to 10 minutes. */
+    expires_at: number;
+    /** The files, in the order of the message. */
+    files?: DownloadLink[];
 }
 /** DrainNodeRequest holds the parameters of DrainNode. */
 export interface DrainNodeRequest {
@@ -2403,6 +2449,11 @@ export interface RoomMessage {
      * seats must then fetch a new snapshot.
      */
     erased?: boolean;
+    /**
+     * The message's files. Get their URLs with `download`. An edit keeps them, so an edit event does not repeat
+     * them. A deleted message has none.
+     */
+    files?: Attachment[];
     /** The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true. */
     from?: string;
     /**
@@ -2722,6 +2773,11 @@ export interface Send {
      */
     due?: number;
     /**
+     * The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can
+     * attach it to only one message.
+     */
+    files?: string[];
+    /**
      * The members that the message mentions. At most 50; users who are not members are dropped. The value `room`
      * mentions all members. In a room of more than 100 members, only moderators can use it.
      */
@@ -2780,6 +2836,11 @@ export interface SendRequest {
      * user's conversations. Manage scheduled messages with the `scheduled` command.
      */
     due?: number;
+    /**
+     * The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can
+     * attach it to only one message.
+     */
+    files?: string[];
     /**
      * The members that the message mentions. At most 50; users who are not members are dropped. The value `room`
      * mentions all members. In a room of more than 100 members, only moderators can use it.
@@ -3068,6 +3129,27 @@ export interface Traffic {
     actor: number;
     gossip: number;
     raft: number;
+}
+/** UploadHeader is an HTTP header of an upload. */
+export interface UploadHeader {
+    /** The header's name. */
+    name: string;
+    /** The header's value. */
+    value: string;
+}
+/**
+ * UploadReply describes the HTTP PUT request that uploads a file. The status 412 means that the file is
+ * already stored.
+ */
+export interface UploadReply {
+    /** When the URL expires, in Unix milliseconds. */
+    expires_at: number;
+    /** The file. Pass its `id` in the `files` of `send` after the upload. */
+    file: Attachment;
+    /** The headers that the request must have, besides `Content-Length`. */
+    headers?: UploadHeader[];
+    /** Where to send the file. If it is only a path, resolve it against the URL of the server that sent this reply. */
+    url: string;
 }
 /** UsageRequest holds the parameters of Usage. */
 export interface UsageRequest {

@@ -915,6 +915,15 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	/** Get download URLs for a message's files. */
+	messageFiles(room, offset, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/messages/{offset}/files",
+			args: [room, offset],
+			asUser: true
+		}, void 0, options);
+	}
 	/** Unpin a message. Unpinning a message that is not pinned changes nothing. */
 	unpinMessage(room, offset, options) {
 		return this.call({
@@ -1004,6 +1013,20 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/rooms/{room}/seats",
+			args: [room],
+			body: true,
+			id: true,
+			asUser: true
+		}, request, options);
+	}
+	/**
+	* Get a URL to upload a file to. Upload the file with PUT, and then send its ID in the files of a message, as
+	* the same user.
+	*/
+	createUpload(room, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/uploads",
 			args: [room],
 			body: true,
 			id: true,

@@ -63,6 +63,10 @@ export interface Commands {
   roomSet(params: Omit<wire.RoomSet, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.RoomState>;
   /** Permanently deletes a room with its members and history. Only the owner or your backend can do this. For the next 25 hours, requests for the room ID fail with `EXPIRED`, so that a delayed request cannot reach a new room with the same ID. */
   roomEnd(params: wire.RoomEnd, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  /** Reserves a file for a message and returns the URL to upload it to. It requires the same access as `send`. A file that is not sent within 6 hours is deleted. */
+  upload(params: Omit<wire.Upload, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.UploadReply>;
+  /** Returns temporary URLs for the files of a message. The caller must be able to read the message with `history`. */
+  download(params: wire.Download, options?: { signal?: AbortSignal }): Promise<wire.DownloadReply>;
   /** Replaces the body of a message. Only its author or your backend can edit a message. */
   edit(params: Omit<wire.Edit, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.SendReply>;
   /** Removes the content of a message. Its author, a moderator or your backend can delete a message. The command is idempotent. */
@@ -119,5 +123,5 @@ export interface Commands {
 
 // The commands above, by their retry rule.
 export const NOT_RETRIED = ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
-export const IDEMPOTENT = ["room.get", "room.list", "room.end", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
-export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;
+export const IDEMPOTENT = ["room.get", "room.list", "room.end", "download", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
+export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "upload", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;

@@ -148,8 +148,9 @@ export class Sending {
   }
   #add(unsent: Unsent, first = false): Item {
     const { send, at, user } = unsent;
+    const { files: _ids, ...content } = send; // a stored message has descriptions of its files instead
     const item: Item = {
-      unsent, message: { ...send, at, from: user, state: "sending" }, callers: [], abort: new AbortController(),
+      unsent, message: { ...content, at, from: user, state: "sending" }, callers: [], abort: new AbortController(),
     };
     const items = this.#queues.get(queueOf(send)) ?? [];
     this.#queues.set(queueOf(send), items);

@@ -63,6 +63,8 @@ export interface Command {
   conversation?: ConversationSet;
   "room.set"?: RoomSet;
   "room.end"?: RoomEnd;
+  upload?: Upload;
+  download?: Download;
   edit?: Edit;
   delete?: Delete;
   cast?: Cast;
@@ -143,6 +145,8 @@ export interface Reply {
   conversation?: Empty;
   "room.set"?: RoomState;
   "room.end"?: Empty;
+  upload?: UploadReply;
+  download?: DownloadReply;
   edit?: SendReply;
   delete?: SendReply;
   cast?: Empty;
@@ -1444,6 +1448,8 @@ export interface Send {
   open?: boolean;
   /** Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the user's conversations. Manage scheduled messages with the `scheduled` command. */
   due?: number;
+  /** The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can attach it to only one message. */
+  files?: string[];
 }
 
 /** SendReply identifies the log entry that `send`, `edit` or `delete` created. */
@@ -1456,6 +1462,80 @@ export interface SendReply {
   offset?: number;
   /** When the entry was stored, in Unix milliseconds. */
   at: number;
+}
+
+/** Attachment describes a file of a message. */
+export interface Attachment {
+  /** The file's ID. */
+  id: string;
+  /** The file name that the sender gave. Treat it as text from a user. */
+  name: string;
+  /** The media type that the sender gave, such as `image/png`. Muster does not compare it with the content. */
+  type: string;
+  /** The size in bytes. */
+  size: number;
+}
+
+/** Upload reserves a file for a message and returns the URL to upload it to. It requires the same access as `send`. A file that is not sent within 6 hours is deleted. */
+export interface Upload {
+  /** The room ID. For a direct room, you can set `user` instead. */
+  room?: string;
+  /** An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file. */
+  client_id?: string;
+  /** The file name: at most 255 bytes, without slashes, backslashes or control characters. */
+  name: string;
+  /** The media type, such as `image/png`. The default is `application/octet-stream`. */
+  type?: string;
+  /** The exact size in bytes, at least 1. */
+  size: number;
+  /** Use the direct room with this user, instead of naming a `room`. The room need not exist yet. */
+  user?: string;
+}
+
+/** UploadReply describes the HTTP PUT request that uploads a file. The status 412 means that the file is already stored. */
+export interface UploadReply {
+  /** The file. Pass its `id` in the `files` of `send` after the upload. */
+  file: Attachment;
+  /** Where to send the file. If it is only a path, resolve it against the URL of the server that sent this reply. */
+  url: string;
+  /** The headers that the request must have, besides `Content-Length`. */
+  headers?: UploadHeader[];
+  /** When the URL expires, in Unix milliseconds. */
+  expires_at: number;
+}
+
+/** UploadHeader is an HTTP header of an upload. */
+export interface UploadHeader {
+  /** The header's name. */
+  name: string;
+  /** The header's value. */
+  value: string;
+}
+
+/** Download returns temporary URLs for the files of a message. The caller must be able to read the message with `history`. */
+export interface Download {
+  /** The room ID. For a direct room, you can set `user` instead. */
+  room?: string;
+  /** The offset of the message. */
+  offset: number;
+  /** Use the direct room with this user, instead of naming a `room`. */
+  user?: string;
+}
+
+/** DownloadReply has a URL for each file of a message. */
+export interface DownloadReply {
+  /** The files, in the order of the message. */
+  files?: DownloadLink[];
+  /** When the URLs expire, in Unix milliseconds: in 5 to 10 minutes. */
+  expires_at: number;
+}
+
+/** DownloadLink is a file with its temporary URL. */
+export interface DownloadLink {
+  /** The file. */
+  file: Attachment;
+  /** Where to get the file, without further credentials. If it is only a path, resolve it against the URL of the server that sent this reply. */
+  url: string;
 }
 
 /** Edit replaces the body of a message. Only its author or your backend can edit a message. */
@@ -1972,6 +2052,8 @@ export interface RoomMessage {
   deleted?: boolean;
   /** The members that the message mentions. The value `room` stands for all members. */
   mentions?: string[];
+  /** The message's files. Get their URLs with `download`. An edit keeps them, so an edit event does not repeat them. A deleted message has none. */
+  files?: Attachment[];
   /** The plain text that represents the message in conversation lists. */
   preview?: string;
   /** Set on a room change event: the changes to the settings or the document. Only changes to the document's `public` and `members` parts are included. */

@@ -1828,6 +1828,28 @@ components:
           description: The number of bytes of text that are durably stored. Use it as `at` for the next chunk.
           type: integer
       type: object
+    muster.v1.Attachment:
+      additionalProperties: true
+      description: Attachment describes a file of a message.
+      properties:
+        id:
+          description: The file's ID.
+          type: string
+        name:
+          description: The file name that the sender gave. Treat it as text from a user.
+          type: string
+        size:
+          description: The size in bytes.
+          type: integer
+        type:
+          description: The media type that the sender gave, such as `image/png`. Muster does not compare it with the content.
+          type: string
+      required:
+        - id
+        - name
+        - type
+        - size
+      type: object
     muster.v1.Conversation:
       additionalProperties: true
       description: "Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both."
@@ -1914,6 +1936,35 @@ components:
         pending:
           description: True if the deletion continues in the background.
           type: boolean
+      type: object
+    muster.v1.DownloadLink:
+      additionalProperties: true
+      description: DownloadLink is a file with its temporary URL.
+      properties:
+        file:
+          $ref: "#/components/schemas/muster.v1.Attachment"
+          description: The file.
+        url:
+          description: Where to get the file, without further credentials. If it is only a path, resolve it against the URL of the server that sent this reply.
+          type: string
+      required:
+        - file
+        - url
+      type: object
+    muster.v1.DownloadReply:
+      additionalProperties: true
+      description: DownloadReply has a URL for each file of a message.
+      properties:
+        expires_at:
+          description: "When the URLs expire, in Unix milliseconds: in 5 to 10 minutes."
+          type: integer
+        files:
+          description: The files, in the order of the message.
+          items:
+            $ref: "#/components/schemas/muster.v1.DownloadLink"
+          type: array
+      required:
+        - expires_at
       type: object
     muster.v1.Error:
       additionalProperties: true
@@ -2712,6 +2763,11 @@ components:
         erased:
           description: In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats must then fetch a new snapshot.
           type: boolean
+        files:
+          description: The message's files. Get their URLs with `download`. An edit keeps them, so an edit event does not repeat them. A deleted message has none.
+          items:
+            $ref: "#/components/schemas/muster.v1.Attachment"
+          type: array
         from:
           description: The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true.
           type: string
@@ -3032,6 +3088,11 @@ components:
         due:
           description: Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the user's conversations. Manage scheduled messages with the `scheduled` command.
           type: integer
+        files:
+          description: The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can attach it to only one message.
+          items:
+            type: string
+          type: array
         mentions:
           description: The members that the message mentions. At most 50; users who are not members are dropped. The value `room` mentions all members. In a room of more than 100 members, only moderators can use it.
           items:
@@ -3171,6 +3232,43 @@ components:
         room:
           description: The room ID.
           type: string
+      type: object
+    muster.v1.UploadHeader:
+      additionalProperties: true
+      description: UploadHeader is an HTTP header of an upload.
+      properties:
+        name:
+          description: The header's name.
+          type: string
+        value:
+          description: The header's value.
+          type: string
+      required:
+        - name
+        - value
+      type: object
+    muster.v1.UploadReply:
+      additionalProperties: true
+      description: UploadReply describes the HTTP PUT request that uploads a file. The status 412 means that the file is already stored.
+      properties:
+        expires_at:
+          description: When the URL expires, in Unix milliseconds.
+          type: integer
+        file:
+          $ref: "#/components/schemas/muster.v1.Attachment"
+          description: The file. Pass its `id` in the `files` of `send` after the upload.
+        headers:
+          description: The headers that the request must have, besides `Content-Length`.
+          items:
+            $ref: "#/components/schemas/muster.v1.UploadHeader"
+          type: array
+        url:
+          description: Where to send the file. If it is only a path, resolve it against the URL of the server that sent this reply.
+          type: string
+      required:
+        - file
+        - url
+        - expires_at
       type: object
     muster.v1.Vacancy:
       additionalProperties: true
@@ -7990,6 +8088,11 @@ paths:
                 due:
                   description: Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the user's conversations. Manage scheduled messages with the `scheduled` command.
                   type: integer
+                files:
+                  description: The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can attach it to only one message.
+                  items:
+                    type: string
+                  type: array
                 mentions:
                   description: The members that the message mentions. At most 50; users who are not members are dropped. The value `room` mentions all members. In a room of more than 100 members, only moderators can use it.
                   items:
@@ -8340,6 +8443,70 @@ paths:
       security:
         - key: []
       summary: Append text to a streamed message
+      tags:
+        - persistent rooms
+  /v1/rooms/{room}/messages/{offset}/files:
+    get:
+      operationId: message-files
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: The message's offset in the room's log.
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: The message's offset in the room's log.
+            format: int64
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.DownloadReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Get download URLs for a message's files
       tags:
         - persistent rooms
   /v1/rooms/{room}/messages/{offset}/pin:
@@ -9017,6 +9184,86 @@ paths:
       summary: Move members between teams or update member data
       tags:
         - lobbies
+  /v1/rooms/{room}/uploads:
+    post:
+      description: Upload the file with PUT, and then send its ID in the files of a message, as the same user.
+      operationId: create-upload
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: Upload reserves a file for a message and returns the URL to upload it to. It requires the same access as `send`. A file that is not sent within 6 hours is deleted.
+              properties:
+                client_id:
+                  description: "An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file."
+                  type: string
+                name:
+                  description: "The file name: at most 255 bytes, without slashes, backslashes or control characters."
+                  type: string
+                size:
+                  description: The exact size in bytes, at least 1.
+                  type: integer
+                type:
+                  description: The media type, such as `image/png`. The default is `application/octet-stream`.
+                  type: string
+              required:
+                - name
+                - size
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.UploadReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Get a URL to upload a file to
+      tags:
+        - persistent rooms
   /v1/usage:
     get:
       description: "Covers the whole cluster, and counts one replica of each shard. Check missing_shards: the request succeeds even if some shards could not be measured. It takes at most 25 seconds."

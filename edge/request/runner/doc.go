@@ -6,5 +6,6 @@
 //
 //	run.go          the steps of a command: route, consult other shards, submit
 //	moderation.go   the moderation hook, which runs before a message is submitted
+//	files.go        verifying a message's files, and signing URLs
 //	fanout.go       commands that address several rooms
 package runner

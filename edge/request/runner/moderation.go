@@ -46,11 +46,11 @@ func (m *Moderation) intercept(r *Run) bool {
 	default:
 		var err *wire.Error
 		r.Transport.Hold() // or the sender's next message could overtake this one
-		r.Transport.Offload(func() { err = m.moderate(act, written, failOpen) }, func() {
-			if err == nil || r.veto(hookCodes[wire.Code(err.Code)], err) {
+		r.Transport.Offload(func() { err = m.moderate(r, written, failOpen) }, func() {
+			if err == nil {
 				r.Submit(nil)
 			} else {
-				r.Transport.Finish(nil, err)
+				r.reject(hookCodes[wire.Code(err.Code)], err)
 			}
 		})
 	}
@@ -63,11 +63,20 @@ var hookCodes = map[wire.Code]link.Code{
 }
 
 // moderate calls the hook. It returns an error if the message must not be stored.
-func (m *Moderation) moderate(act *link.Act, w *wire.Written, failOpen bool) *wire.Error {
-	question, _ := json.Marshal(map[string]any{
+func (m *Moderation) moderate(r *Run, w *wire.Written, failOpen bool) *wire.Error {
+	act := r.Messages[0].GetAct()
+	fields := map[string]any{
 		"app": act.App, "user": act.User, "room": w.Room, "to": w.User, "command": act.GetCommand().Name(),
 		"client_id": w.ClientID, "body": json.RawMessage(*w.Body), "preview": *w.Preview,
-	})
+	}
+	if r.links != nil {
+		var files []json.RawMessage
+		for _, file := range r.links() {
+			files = append(files, file.AppendJSON(nil))
+		}
+		fields["files"] = files
+	}
+	question, _ := json.Marshal(fields)
 	v, err := m.Ask(question)
 	switch {
 	case err == nil && *v.Allow:

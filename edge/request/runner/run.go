@@ -41,6 +41,7 @@ type Run struct {
 	pending int                            // responses still to come; 0 after a refusal
 	then    func(*wire.Reply, *wire.Error) // see Submit
 	vetoed  *wire.Error                    // see veto
+	links   func() []*wire.DownloadLink    // returns a message's files for the moderation hook; nil if it has none
 }
 
 // Start runs the command to its end. hook is nil if the caller's messages are not moderated.
@@ -49,6 +50,10 @@ func (r *Run) Start(from request.Caller, hook *Moderation) {
 	if queries := request.Prerequisites(from, r.Command); queries != nil {
 		r.Transport.Hold() // or a message could overtake the command that admits its sender
 		r.Consult(queries, func() { r.Submit(nil) })
+	} else if len(r.Command.GetSend().GetFiles()) > 0 && !r.Command.Cancel {
+		r.verifyFiles(from, hook)
+	} else if r.Command.GetUpload() != nil || r.Command.GetDownload() != nil {
+		r.submitAndSign(from.Files)
 	} else if !hook.intercept(r) {
 		r.Submit(nil)
 	}
@@ -93,6 +98,15 @@ func (r *Run) veto(code link.Code, err *wire.Error) bool {
 	}
 	r.Messages[0], r.vetoed = r.Messages[0].Vetoed(code, err.Message), err
 	return true
+}
+
+// reject ends the run with an error that the edge node has found, through the owner if that is necessary.
+func (r *Run) reject(code link.Code, err *wire.Error) {
+	if r.veto(code, err) {
+		r.Submit(nil)
+	} else {
+		r.Transport.Finish(nil, err)
+	}
 }
 
 // Vetoed reports whether the command was submitted only to record a rejection.

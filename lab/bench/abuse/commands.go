@@ -256,6 +256,10 @@ var commands = map[string]func(*Account) object{
 	"cast": func(a *Account) object {
 		return object{"room": a.busy, "to": a.victim(), "body": a.body(wire.MaxCastTo)}
 	},
+	"upload": func(a *Account) object {
+		return object{"room": a.busy, "name": a.text(wire.MaxFileName), "size": 1}
+	},
+	"download": (*Account).inArchive,
 	"pin":      (*Account).inArchive,
 	"unpin":    (*Account).inArchive,
 	"read":     (*Account).inArchive,

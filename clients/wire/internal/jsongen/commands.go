@@ -73,7 +73,8 @@ func (c command) validate() error {
 	}
 	err := cmp.Or(
 		missing("permission", c.Permission == ""), missing("owner", c.Owner == ""), missing("writes", c.Writes == nil),
-		needs("room", "ROOM", c.Owner == "ROOM"), needs("pool", "QUEUE", c.Owner == "QUEUE"),
+		needs("room", "ROOM", c.Owner == "ROOM"), needs("room", "FILES", c.Owner == "FILES"),
+		needs("pool", "QUEUE", c.Owner == "QUEUE"),
 		needs("client_id", "CLIENT_ID", c.Retry == "CLIENT_ID"),
 		needs("client_id", "writes: true", c.Writes != nil && *c.Writes),
 	)

@@ -1,0 +1,87 @@
+package chat
+
+import (
+	"time"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/actors/files"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+func init() {
+	Register((*wire.Command).GetDownload, Command[*wire.Download]{Access: Readers, Handle: handleDownload})
+	messageCleanups = append(messageCleanups, deleteFiles)
+}
+
+// AuthorizeUpload decides whether the caller of upload could send a message now. It changes nothing.
+func (r *Room) AuthorizeUpload(now time.Time, in *kernel.Input, rows core.Rows) kernel.Reply {
+	s := &Step{}
+	s.Begin(r, now, in, &Env{}, rows, &Effects{}, nil)
+	me := core.Read[schema.Member](rows, schema.MemberRow(in.User))
+	switch _, isServer := wire.LaunchOf(in.User); {
+	case isServer:
+		return kernel.Reject(core.Denied, "the game server may not do that")
+	case r.head.Members < 2 && (in.Command.GetUpload().User != "" || me.Peer != ""): // the message will open the room
+		return kernel.Reply{}
+	}
+	return s.Authorize(me, Participants, CanSend)
+}
+
+// findUploads returns the uploads that a message attaches.
+func findUploads(s *Step, m *wire.Send) ([]*files.Upload, kernel.Reply) {
+	return s.Env.Unsent.Find(s.Now, s.In.User, m.ClientId, m.Files)
+}
+
+// attachFiles makes the message at an offset the owner of uploads.
+func attachFiles(s *Step, offset uint64, uploads []*files.Upload) {
+	if len(uploads) > 0 {
+		sent, writes := files.Take(uploads)
+		s.Write(files.SentRow(offset), sent)
+		s.Effects.Uploads = append(s.Effects.Uploads, writes...)
+	}
+}
+
+// handleDownload returns the files of a message, if history would show it to the caller. The edge node adds the URLs.
+func handleDownload(s *Step, me *schema.Member, m *wire.Download) kernel.Reply {
+	reader, e := s.reader(me), schema.ReadEntry(s.Rows, m.Offset)
+	if e == nil || m.Offset < reader.Floor {
+		return rejectNoMessage("download.offset")
+	}
+	message := reader.Present(e)
+	if message.Body == "" || message.Edits != 0 {
+		return rejectNoMessage("download.offset")
+	}
+	reply := &wire.DownloadReply{}
+	for _, file := range message.Files {
+		reply.Files = append(reply.Files, &wire.DownloadLink{File: file})
+	}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Download{Download: reply}}}
+}
+
+// readSent returns the objects of a message, or nil if it has none.
+func readSent(s *Step, e *schema.Entry) *files.Objects {
+	if len(e.Message.Files) == 0 {
+		return nil
+	}
+	if sent := new(files.Objects); s.ReadRow(files.SentRow(e.Message.Offset), sent) {
+		return sent
+	}
+	return nil
+}
+
+func deleteFiles(s *Step, e *schema.Entry) {
+	if sent := readSent(s, e); sent != nil {
+		s.Write(files.SentRow(e.Message.Offset), nil)
+		files.Delete(&s.Out, s.room.id, sent)
+	}
+}
+
+// disownFiles keeps the files of an erased user's message, but no longer as theirs.
+func disownFiles(s *Step, e *schema.Entry) {
+	if sent := readSent(s, e); sent != nil {
+		files.Disown(&s.Out, sent)
+		s.Write(files.SentRow(e.Message.Offset), sent)
+	}
+}

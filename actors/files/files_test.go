@@ -1,0 +1,181 @@
+package files_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/files"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// want runs all pending work, and requires a command's result.
+func (w *world) want(t *testing.T, code core.Code, c *call) *wire.Reply {
+	t.Helper()
+	if w.drain(); c.reply == nil || c.reply.Code != code {
+		t.Fatalf("%v: got %+v, want code %d", c.in.Command, c.reply, code)
+	}
+	return c.reply.Body
+}
+
+func (w *world) reserve(user string, size int) *call {
+	return w.do(uploads, user, `"upload":{"name":"f","size":%d}`, size)
+}
+
+// upload reserves and stores a file.
+func (w *world) upload(t *testing.T, user string, size int) string {
+	t.Helper()
+	id := w.want(t, core.OK, w.reserve(user, size)).GetUpload().File.Id
+	w.store[id] = true
+	return id
+}
+
+func (w *world) post(user, file string) *call {
+	return w.do(room, user, `"send":{"body":1,"files":[%q]}`, file)
+}
+
+func (w *world) schedule(t *testing.T, file string, in time.Duration) (clientID string) {
+	t.Helper()
+	c := w.do(listOf("ann"), "ann", `"send":{"room":%q,"body":1,"files":[%q],"due":%d}`, roomID, file,
+		w.now.Add(in).UnixMilli())
+	return w.want(t, core.OK, c).GetSend().ClientId
+}
+
+func TestQuotasAreExactAndDoNotBindTheBackend(t *testing.T) {
+	w := newWorld(1)
+	calls, granted := []*call{w.reserve("ann", 300), w.reserve("ann", 300), w.reserve("ann", 300)}, 0
+	w.drain()
+	for _, c := range calls {
+		if c.reply.OK() {
+			granted++
+		} else {
+			w.want(t, core.Limit, w.submit(c, false)) // a retry must not find a reservation
+		}
+	}
+	if granted != 1 {
+		t.Errorf("%d concurrent uploads of 300 bytes fit into 400", granted)
+	}
+	for range 5 {
+		w.upload(t, "ann", 1)
+	}
+	w.want(t, core.Limit, w.reserve("ann", 1))
+	w.upload(t, "bob", 400)
+	asAnn := w.prepare(uploads, "ann", `"upload":{"name":"f","size":1000}`)
+	asAnn.in.Backend = true
+	w.want(t, core.OK, w.submit(asAnn, false))
+}
+
+// While its URL is valid, a deleted file can be uploaded again, so it still counts.
+func TestRefundFollowsTheUploadURL(t *testing.T) {
+	w := newWorld(1)
+	file := w.upload(t, "ann", 400)
+	offset := w.want(t, core.OK, w.post("ann", file)).GetSend().Offset
+	if w.want(t, core.OK, w.do(room, "ann", `"delete":{"offset":%d}`, offset)); w.store[file] {
+		t.Error("the object outlives its message")
+	}
+	w.store[file] = true
+	for _, c := range []struct {
+		after        time.Duration
+		files, bytes uint64
+	}{{time.Hour, 1, 400}, {6 * time.Minute, 1, 0}, {22 * time.Hour, 0, 0}} {
+		w.pass(c.after)
+		if got := w.usage("ann"); got.Files != c.files || got.Bytes != c.bytes || w.store[file] != (c.bytes > 0) {
+			t.Errorf("after another %v: usage %v, stored %v", c.after, got, w.store[file])
+		}
+	}
+}
+
+func TestUploadBelongsToOneUserAndOneMessage(t *testing.T) {
+	w := newWorld(1)
+	first := w.reserve("ann", 10)
+	file := w.want(t, core.OK, first).GetUpload().File.Id
+	w.want(t, core.NotFound, w.post("bob", file))
+	w.want(t, core.NotFound, w.post("", file))
+	sent := w.post("ann", file)
+	offset := w.want(t, core.OK, sent).GetSend().Offset
+	w.want(t, core.NotFound, w.post("ann", file))
+
+	w.pass(time.Minute)
+	if again := w.want(t, core.OK, w.submit(sent, false)).GetSend().Offset; again != offset {
+		t.Errorf("the retry of the message has the offset %d, want %d", again, offset)
+	}
+	if again := w.want(t, core.OK, w.submit(first, false)).GetUpload().File.Id; again != file {
+		t.Errorf("the retry of the upload has the ID %s, want %s", again, file)
+	}
+	w.want(t, core.NotFound, w.post("ann", file))
+	first.in.Digest++
+	w.want(t, core.IDReused, w.submit(first, false))
+}
+
+func TestUploadRequiresTheRightToSend(t *testing.T) {
+	w := newWorld(1)
+	w.want(t, core.NotFound, w.reserve("zoe", 1))
+	w.want(t, core.OK, w.do(room, "", `"room.mute":{"users":["bob"],"until":%d}`, uint64(wire.NoEnd)))
+	w.want(t, core.Denied, w.reserve("bob", 1))
+	w.want(t, core.OK, w.do(room, "", `"room.set":{"settings":{"send":"everyone"}}`))
+	w.want(t, core.OK, w.reserve("zoe", 1))
+	w.want(t, core.Denied, w.reserve(wire.ServerUser(strings.Repeat("a", 32)), 1))
+	w.want(t, core.OK, w.do(room, "", `"room.set":{"settings":{"closed":true}}`))
+	w.want(t, core.Denied, w.reserve("ann", 1))
+}
+
+func TestScheduledMessageKeepsItsFiles(t *testing.T) {
+	w := newWorld(1)
+	kept, moved, cancelled, unsent := w.upload(t, "ann", 1), w.upload(t, "ann", 1), w.upload(t, "ann", 1),
+		w.upload(t, "ann", 1)
+	w.schedule(t, kept, 100*day)
+	for id, change := range map[string]string{
+		w.schedule(t, moved, day):     fmt.Sprint(`"due":`, w.now.Add(100*day).UnixMilli()),
+		w.schedule(t, cancelled, day): `"cancel":true`,
+	} {
+		w.want(t, core.OK, w.do(listOf("ann"), "ann", `"scheduled":{"room":%q,"client_id":%q,%s}`, roomID, id, change))
+	}
+	w.want(t, core.NotFound, w.post("ann", kept))
+	if w.store[cancelled] || !w.store[unsent] {
+		t.Errorf("after the cancellation: %v", w.store)
+	}
+	if w.pass(files.UnsentFor); w.store[unsent] {
+		t.Error("an unsent upload has not expired")
+	}
+	if w.pass(200 * day); len(w.messages()) != 2 || len(w.store) != 2 {
+		t.Errorf("messages %v, objects %v", w.messages(), w.store)
+	}
+}
+
+func TestRetentionAndTheEndOfARoomDeleteManyFiles(t *testing.T) {
+	for _, command := range []string{`"room.end":{}`, `"room.set":{"settings":{"keep_ms":60000}}`} {
+		w := newWorld(1)
+		for range 110 {
+			ids := make([]any, wire.MaxFiles)
+			for i := range ids {
+				ids[i] = w.upload(t, "", 1)
+			}
+			w.want(t, core.OK, w.do(room, "", `"send":{"body":1,"files":[%q,%q,%q,%q,%q,%q,%q,%q,%q,%q]}`, ids...))
+		}
+		for i := 0; i < 150 && command == `"room.end":{}`; i++ {
+			w.upload(t, "", 1)
+		}
+		w.bug = func(_ *kernel.Input, out *kernel.Output) {
+			if len(out.Messages) > 30 {
+				t.Errorf("one step sends %d messages", len(out.Messages))
+			}
+		}
+		w.want(t, core.OK, w.do(room, "", "%s", command))
+		if w.pass(2 * time.Minute); len(w.store) > 0 {
+			t.Errorf("%s leaves %d objects", command, len(w.store))
+		}
+	}
+}
+
+func TestAdoptedFilesAreDeletedOnce(t *testing.T) {
+	w, out := newWorld(1), &kernel.Output{}
+	w.store["imported"] = true
+	files.Delete(out, roomID, files.Adopt([]*wire.Attachment{{Id: "imported", Size: 5}}))
+	w.step(uploads, &kernel.Input{Message: out.Messages[0].Body}, nil)
+	if w.drain(); len(w.store)+len(w.table(uploads)) > 0 {
+		t.Errorf("objects %v, rows %v", w.store, w.table(uploads))
+	}
+}

@@ -1,0 +1,125 @@
+package files
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Unsent gives a room access to the rows of its uploads actor. The zero value has no uploads.
+type Unsent struct {
+	Actors interface{ Rows(core.Key) core.Rows }
+	Room   core.Key
+}
+
+// Find returns the uploads for a user's message, or a rejection that does not reveal whether the files exist.
+func (u Unsent) Find(now int64, user, clientID string, ids []string) (found []*Upload, _ kernel.Reply) {
+	for _, id := range ids {
+		var upload *Upload
+		if u.Actors != nil {
+			upload = readUpload(u.Actors.Rows(u.Room), id)
+		}
+		if !upload.usableBy(user, clientID) || upload.ExpiresAt <= now {
+			return nil, kernel.Reject(core.NotFound, "send.files: the sender has no upload %s in this room; it may "+
+				"have expired, or belong to another message", id)
+		}
+		found = append(found, upload)
+	}
+	return found, kernel.Reply{}
+}
+
+// Attachments returns the files of uploads.
+func Attachments(uploads []*Upload) (files []*wire.Attachment) {
+	for _, u := range uploads {
+		files = append(files, u.File)
+	}
+	return files
+}
+
+// Take returns the value of a message's SentRow, and the writes to the uploads actor's rows that must be committed
+// together with it.
+func Take(uploads []*Upload) (sent *Objects, writes []core.Put) {
+	sent = &Objects{}
+	for _, u := range uploads {
+		sent.Objects, writes = append(sent.Objects, u.object()), append(writes, u.removal()...)
+	}
+	return sent, writes
+}
+
+// Adopt returns the value of the SentRow for a message whose objects were not uploaded through this cluster. They
+// count towards nobody's quotas.
+func Adopt(files []*wire.Attachment) *Objects {
+	sent := &Objects{}
+	for _, f := range files {
+		sent.Objects = append(sent.Objects, &Object{Id: f.Id})
+	}
+	return sent
+}
+
+// Delete has a message's objects deleted. The room must delete their SentRow in the same step.
+func Delete(out *kernel.Output, room string, sent *Objects) {
+	for _, earlier := range slices.Backward(out.Messages) {
+		if m, _ := earlier.Body.(*Message); m.GetDelete() != nil && len(m.GetDelete().Objects) < batchSize {
+			m.GetDelete().Objects = append(m.GetDelete().Objects, sent.Objects...)
+			return
+		}
+	}
+	sendInBackground(out, UploadsKind, room, &Message_Delete{Delete: &Objects{Objects: slices.Clone(sent.Objects)}})
+}
+
+// Disown refunds the objects of a message that outlives its erased author. The room must store them again.
+func Disown(out *kernel.Output, sent *Objects) {
+	for _, o := range sent.Objects {
+		refund(out, o.Account, 1, o.Size)
+		o.Account, o.Size = "", 0
+	}
+}
+
+// DropAll has the uploads of a room deleted when it ends.
+func (u Unsent) DropAll(out *kernel.Output, now int64) {
+	if u.Actors == nil {
+		return
+	}
+	from, through := allRows(OfUpload)
+	u.Actors.Rows(u.Room).Each(from, through, func(core.Row, func(proto.Message)) bool {
+		sendInBackground(out, UploadsKind, u.Room.User, &Message_EndedAt{EndedAt: now})
+		return false
+	})
+}
+
+// objectsPerStep is about how many objects of an ended room one step hands over.
+const objectsPerStep = 1000
+
+// DeleteSent deletes the next files of a room that has ended, and reports whether there may be more.
+func DeleteSent(out *kernel.Output, room string, rows core.Rows) (more bool) {
+	n := 0
+	for at, sent := range core.Scan[Objects](rows, SentRow(0), SentRow(math.MaxUint64)) {
+		out.Writes = append(out.Writes, core.Put{Row: at})
+		Delete(out, room, sent)
+		if n += len(sent.Objects); n >= objectsPerStep {
+			return true
+		}
+	}
+	return false
+}
+
+// heldAfterDue is how long the files of a scheduled message that has failed wait for another attempt.
+const heldAfterDue = 30 * 24 * time.Hour
+
+// HoldFor keeps the files of a scheduled message until it is due, or has them deleted if it was cancelled.
+func HoldFor(out *kernel.Output, m *wire.Send, cancelled bool) {
+	if len(m.Files) == 0 {
+		return
+	}
+	h := &Hold{ClientId: m.ClientId, Files: m.Files}
+	if !cancelled {
+		h.Until = int64(m.Due) + heldAfterDue.Milliseconds()
+	}
+	out.Send(UploadsKind, m.Room, &Message{What: &Message_Hold{Hold: h}})
+}

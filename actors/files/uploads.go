@@ -1,0 +1,151 @@
+package files
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+)
+
+// Uploads is the kind of the actor that holds a room's unsent files and deletes its objects. It has the room's ID, and
+// so shares its shard. It is not part of the room because it precedes a direct room, and outlives any room.
+var Uploads = &kernel.Kind{
+	Name: UploadsKind, ByRoom: true, Messages: []proto.Message{&Message{}},
+	Restore: func(string, core.Rows, uint64) kernel.Actor { return &uploads{} },
+}
+
+// Env is an uploads actor's Input.Env. Only a command needs it.
+type Env struct {
+	Quotas Quotas // for the text of a rejection; the account enforces them
+	// Authorize returns the room's decision whether the caller may upload.
+	Authorize func() kernel.Reply
+}
+
+// Effects is an uploads actor's Output.Effects.
+type Effects struct {
+	// Deletions are the objects to delete from the store after the commit. Report the outcome with Outcome. If no
+	// outcome arrives, the actor repeats them.
+	Deletions []Deletion
+}
+
+// batchSize bounds the uploads that one step removes, and the deletions that it starts.
+const batchSize = 100
+
+type uploads struct {
+	kernel.IdleTimer
+	busyUntil int64 // no further deletions start before this time, because a batch is running or has failed
+	running   bool  // the outcome of a batch is missing
+}
+
+// step is an uploads actor while it handles one input.
+type step struct {
+	*uploads
+	now  int64 // Unix ms
+	in   *kernel.Input
+	rows core.Rows
+	out  kernel.Output
+
+	written map[core.Row]bool // whether each row that the step has changed still exists
+}
+
+// Step implements kernel.Actor.
+func (u *uploads) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
+	u.Touch(now, in)
+	s := &step{uploads: u, now: now.UnixMilli(), in: in, rows: rows, written: map[core.Row]bool{}}
+	if in.Command != nil {
+		s.out.Reply = s.reserve()
+	} else if m, ok := in.Message.(*Message); ok {
+		s.out.Reply = s.handleMessage(m)
+	}
+	if in.Command == nil || len(s.out.Writes) > 0 {
+		s.expire()
+		s.startDeletions()
+		s.setTimer()
+	}
+	return s.out
+}
+
+func (s *step) handleMessage(m *Message) kernel.Reply {
+	switch what := m.What.(type) {
+	case *Message_Granted:
+		s.applyGrant(what.Granted)
+	case *Message_Denied:
+		s.drop(what.Denied.Id)
+	case *Message_Drop:
+		s.drop(what.Drop)
+	case *Message_Hold:
+		s.hold(what.Hold)
+	case *Message_EndedAt:
+		s.dropReservedBy(what.EndedAt)
+	case *Message_Delete:
+		for _, o := range what.Delete.Objects {
+			s.planDeletion(s.now, o)
+		}
+	case *Message_Deleted:
+		s.finishDeletions(what.Deleted)
+	default:
+		return kernel.Reject(core.BadRequest, "unknown actor message for uploads")
+	}
+	return kernel.Reply{}
+}
+
+func (s *step) write(puts ...core.Put) {
+	for _, p := range puts {
+		s.out.Writes, s.written[p.Row] = append(s.out.Writes, p), p.Value != nil
+	}
+}
+
+// upload returns nil if there is no such upload, or if this step has already changed it.
+func (s *step) upload(id string) *Upload {
+	if _, changed := s.written[uploadRow(id)]; changed {
+		return nil
+	}
+	return readUpload(s.rows, id)
+}
+
+// timedRows returns up to limit expiry rows or deletion rows that are due by a time, including those that the step has
+// written. next is the earliest time of any other row, or 0.
+func (s *step) timedRows(kind byte, by int64, limit int) (due []core.Row, next int64) {
+	visit := func(row core.Row) bool {
+		at, _ := parseTimedRow(row)
+		if at > by || len(due) == limit {
+			next = core.Earlier(next, at)
+			return false
+		}
+		due = append(due, row)
+		return true
+	}
+	from, through := allRows(kind)
+	s.rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
+		_, changed := s.written[row]
+		return changed || visit(row)
+	})
+	for _, p := range s.out.Writes {
+		if p.Kind == kind && p.Value != nil && s.written[p.Row] {
+			visit(p.Row)
+		}
+	}
+	return due, next
+}
+
+// setTimer keeps the stored timer at the next expiry or deletion.
+func (s *step) setTimer() {
+	_, next := s.timedRows(OfExpiry, 0, 0)
+	if _, deletion := s.timedRows(OfDeletion, 0, 0); deletion != 0 {
+		next = core.Earlier(next, max(deletion, s.busyUntil))
+	}
+	if next != 0 && next <= s.now {
+		next, s.out.Unfinished = s.now+1, s.out.Unfinished || s.in.Timer
+	}
+	head := core.Read[Head](s.rows, kernel.HeadRow())
+	if next == head.Timer {
+		return
+	}
+	put := core.Put{Row: kernel.HeadRow()}
+	if s.out.Timer = (kernel.Timer{At: next, Cancel: head.Timer}); next != 0 {
+		put.Value = &Head{Timer: next}
+	}
+	s.write(put)
+}

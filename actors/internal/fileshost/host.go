@@ -1,0 +1,104 @@
+// Package fileshost runs attachments in a shard: the uploads of its rooms and the accounts of its users. It passes
+// deletions to the store once they are committed, and reports the outcome to the actor that asked.
+package fileshost
+
+import (
+	"time"
+
+	"muster/actors/chat"
+	"muster/actors/core"
+	"muster/actors/files"
+	"muster/actors/internal/chathost"
+	"muster/actors/internal/erasurehost"
+	"muster/actors/inventory"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// Config is shared by the hosts of all shards of a node.
+type Config struct {
+	Quotas files.Quotas
+	Delete func(keys []string, done func(succeeded int)) // see actors.Config.DeleteFiles
+	Node   func() *shard.Node
+}
+
+type host struct {
+	cfg      *Config
+	shard    *shard.Shard
+	rooms    *chathost.Host
+	erasures *erasurehost.Host
+	uploads  *shard.DurableKind
+
+	hasTimers bool // false only if the shard is known to have no timer of uploads
+}
+
+// Register adds attachments to a shard.
+func Register(s *shard.Shard, cfg *Config, rooms *chathost.Host, erasures *erasurehost.Host) {
+	h := &host{cfg: cfg, shard: s, rooms: rooms, erasures: erasures}
+	h.uploads = shard.RegisterDurable(s, shard.DurableSpec{
+		Kind: files.Uploads, Owner: wire.CommandSpec_FILES, Prepare: h.prepare, Index: h.storeTimer, Finish: h.finish,
+	})
+	shard.RegisterDurable(s, shard.DurableSpec{
+		Kind: files.Accounts, Prepare: func(step *shard.DurableStep, _ time.Time) { step.In.Env = &cfg.Quotas },
+	})
+	rooms.Uploads = h.uploads
+	s.On.Start.Add(func(shard.Start, time.Time) { h.hasTimers = true })
+	s.On.Flush.Add(h.fireTimers)
+	s.On.Query.Add(h.answerQuery)
+	erasures.Handle(inventory.Upload, h.sweepUpload)
+	erasures.On.Retracting.Add(func() bool { return h.uploads.AnyActive(files.IsDeleting) })
+}
+
+func (h *host) prepare(step *shard.DurableStep, now time.Time) {
+	step.In.Env = &files.Env{Quotas: h.cfg.Quotas, Authorize: func() kernel.Reply {
+		rows := h.shard.Storage.Rows(core.Actor{Kind: chat.RoomKind, Key: step.Key})
+		return h.rooms.Peek(step.Key).(chathost.Room).AuthorizeUpload(now, &step.In, rows)
+	}}
+}
+
+func (h *host) finish(step *shard.DurableStep, _ *link.Acted) func() {
+	room, deletions := step.Key, kernel.EffectsOf[files.Effects](&step.Out).Deletions
+	if len(deletions) == 0 {
+		return nil
+	}
+	keys := make([]string, len(deletions))
+	for i, d := range deletions {
+		keys[i] = link.FileKey(room.App, room.User, d.File)
+	}
+	report := func(succeeded int) {
+		h.cfg.Node().Do(h.shard.ID, func(_ *shard.Shard, now time.Time) {
+			h.deliver(room, files.Outcome(deletions, succeeded), now)
+		}, func(error) {}) // the next leader deletes them again
+	}
+	return func() { h.cfg.Delete(keys, report) }
+}
+
+func (h *host) deliver(room core.Key, m *files.Message, now time.Time) {
+	h.uploads.Deliver(room, &shard.DurableStep{In: kernel.Input{Message: m}}, now)
+}
+
+// answerQuery returns the files that a message is about to attach, so that the edge node can look for their objects.
+func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
+	m := q.Ask.GetUploads()
+	if m == nil {
+		return false
+	}
+	if room := q.Key(m.Room); q.Holds(room, link.KindRoom) {
+		found, r := files.Unsent{Actors: h.uploads, Room: room}.Find(now.UnixMilli(), m.User, m.ClientId, m.Files)
+		q.SetCode(link.Code(r.Code), r.Message)
+		q.Answer.Files = files.Attachments(found)
+	}
+	return true
+}
+
+// sweepUpload implements erasurehost.Handler.
+func (h *host) sweepUpload(_ *shard.Proposal, r inventory.Row, now time.Time) {
+	u := &files.Upload{}
+	h.shard.Must(row.DecodeDurable(r.Value, u))
+	if h.erasures.Tombstones.Find(core.Key{App: r.Owner.App, User: u.User}).Covers(u.ReservedAt) {
+		h.deliver(r.Owner.Key, &files.Message{What: &files.Message_Drop{Drop: r.ID}}, now)
+	}
+}

@@ -1,0 +1,10 @@
+// Package filestore holds the bytes of attachments: in an S3-compatible bucket, or in a directory of a single node.
+// Clients reach either through signed URLs, with the same requests. Package files decides who gets a URL and when an
+// object is deleted.
+//
+//	store.go      signing URLs, checking objects, and deleting them in the background
+//	media.go      how a browser may present a file
+//	bucket.go     the S3 backend
+//	directory.go  the local backend
+//	serve.go      the HTTP handler for the local backend's URLs
+package filestore

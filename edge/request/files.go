@@ -1,0 +1,119 @@
+package request
+
+import (
+	"cmp"
+	"mime"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// FileStore holds the bytes of attachments, as *filestore.Store does.
+type FileStore interface {
+	// MaxSize returns the largest file that a client may upload.
+	MaxSize() uint64
+	// Ready reports whether every node of the cluster has a store.
+	Ready() bool
+	// SignUpload returns a copy of a reply with its URL and headers.
+	SignUpload(app, room string, reply *wire.UploadReply) *wire.UploadReply
+	// SignDownload returns a copy of a reply with its URLs.
+	SignDownload(app, room string, reply *wire.DownloadReply) *wire.DownloadReply
+	// Sizes returns the size of each file's object, or 0 if there is none. It blocks.
+	Sizes(app, room string, files []*wire.Attachment) ([]uint64, error)
+}
+
+// checkStore rejects a request that needs a file store if there is none. A new file also needs one on all other nodes,
+// because any of them may have to delete it.
+func checkStore(from Caller, what string, createsFile bool) *Fault {
+	switch {
+	case from.Files == nil:
+		return &Fault{Code: wire.CodeNotAvailable, Message: what + ": attachments require the setting file-store"}
+	case createsFile && !from.Files.Ready():
+		why := what + ": not available until all nodes are upgraded and have the setting file-store"
+		return &Fault{wire.CodeNotReady, why, Upgrading}
+	}
+	return nil
+}
+
+func checkUpload(from Caller, m *wire.Upload) *Fault {
+	if m.ClientId == "" {
+		return Bad("upload.client_id: must be a UUIDv7 or a ULID")
+	}
+	if bad := cmp.Or(checkFile(m.Name, m.Type, m.Size).In("upload"), checkStore(from, "upload", true)); bad != nil {
+		return bad
+	}
+	if limit := from.Files.MaxSize(); !from.Backend && m.Size > limit {
+		return rejectSize(limit).In("upload")
+	}
+	return nil
+}
+
+func checkDownload(from Caller, _ *wire.Download) *Fault { return checkStore(from, "download", false) }
+
+// CheckAttachment validates a reference to a file that was not uploaded through this cluster.
+func CheckAttachment(f *wire.Attachment) *Fault {
+	if !link.ValidFileID(f.GetId()) {
+		return Bad("id: must be the ID of a file")
+	}
+	return checkFile(f.Name, f.Type, f.Size)
+}
+
+func checkFile(name, mediaType string, size uint64) *Fault {
+	unsafe := func(r rune) bool { return r == '/' || r == '\\' || unicode.IsControl(r) }
+	switch {
+	case name == "" || len(name) > wire.MaxFileName:
+		return Bad("name: must be 1 to %d bytes", wire.MaxFileName)
+	case !utf8.ValidString(name) || strings.ContainsFunc(name, unsafe) || name == "." || name == "..":
+		return Bad("name: must be a file name, without slashes, backslashes or control characters")
+	case mediaType != "" && !validMediaType(mediaType):
+		return Bad("type: must be a media type of at most %d bytes, such as image/png", wire.MaxFileType)
+	case size == 0:
+		return Bad("size: must be at least 1")
+	case size > wire.MaxFileSize:
+		return rejectSize(wire.MaxFileSize)
+	}
+	return nil
+}
+
+func validMediaType(text string) bool {
+	if len(text) > wire.MaxFileType || strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return false
+	}
+	base, _, err := mime.ParseMediaType(text)
+	return err == nil && strings.Contains(base, "/")
+}
+
+func rejectSize(limit uint64) *Fault {
+	bad := Bad("size: must be at most %d bytes", limit)
+	bad.Code = wire.CodeTooLarge
+	return bad
+}
+
+// checkFileIDs validates the files of a message.
+func checkFileIDs(from Caller, ids []string) *Fault {
+	switch {
+	case len(ids) == 0:
+		return nil
+	case len(ids) > wire.MaxFiles:
+		return Over("send.files: at most %d files are allowed", wire.MaxFiles)
+	}
+	for i, id := range ids {
+		if !link.ValidFileID(id) || slices.Contains(ids[:i], id) {
+			return Bad("send.files: must be distinct IDs from the command upload")
+		}
+	}
+	return checkStore(from, "send.files", true)
+}
+
+// AskUploads returns the query for the files of a message. It is linearizable, because a missing upload rejects the
+// message for good.
+func AskUploads(from Caller, c *wire.Command) *link.Up {
+	room, _ := Of(c).address(from, c)
+	m := &link.Uploads{Room: room, User: from.User, ClientId: c.GetSend().ClientId, Files: c.GetSend().Files}
+	ask := &link.Ask{App: from.App, Linearizable: true, What: &link.Ask_Uploads{Uploads: m}}
+	return &link.Up{Shard: link.ShardOf(from.App, link.KindRoom, room), Body: &link.Up_Ask{Ask: ask}}
+}

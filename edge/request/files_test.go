@@ -1,0 +1,86 @@
+package request
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// limitedStore has the methods of a FileStore that validation uses.
+type limitedStore struct {
+	FileStore
+	ready bool
+}
+
+func (limitedStore) MaxSize() uint64 { return 100 }
+func (s limitedStore) Ready() bool   { return s.ready }
+
+func TestFileRequestsAreValidated(t *testing.T) {
+	const address = `"room":"team:a","client_id":"01ARZ3NDEKTSV4RRFFQ69G5FAV"`
+	client := Caller{User: "ann", AnyUser: func() bool { return true }, Files: limitedStore{ready: true}}
+	backend, off, upgrading := client, client, client
+	backend.Backend, off.Files, upgrading.Files = true, nil, limitedStore{}
+	upload := func(fields string) string { return `"upload":{` + address + `,` + fields + `}` }
+	send := func(ids ...string) string {
+		return `"send":{` + address + `,"body":1,"files":["` + strings.Join(ids, `","`) + `"]}`
+	}
+	var ids []string
+	for i := range wire.MaxFiles + 1 {
+		ids = append(ids, link.NewFileID(fmt.Sprint(i)))
+	}
+	for _, c := range []struct {
+		from    Caller
+		command string
+		want    wire.Code
+	}{
+		{client, upload(`"name":"Zoë \"1\".webm","type":"audio/webm;codecs=opus","size":100`), 0},
+		{client, upload(`"name":"a","size":101`), wire.CodeTooLarge},
+		{backend, upload(`"name":"a","size":101`), 0},
+		{backend, upload(`"name":"a","size":5368709121`), wire.CodeTooLarge},
+		{client, upload(`"name":"a"`), wire.CodeBadRequest},
+		{client, upload(`"size":1`), wire.CodeBadRequest},
+		{client, upload(`"name":"../a","size":1`), wire.CodeBadRequest},
+		{client, upload(`"name":"a\r\nb","size":1`), wire.CodeBadRequest},
+		{client, upload(`"name":"` + strings.Repeat("é", 128) + `","size":1`), wire.CodeBadRequest},
+		{client, upload(`"name":"a","type":"png","size":1`), wire.CodeBadRequest},
+		{client, `"upload":{"room":"team:a","name":"a","size":1}`, wire.CodeBadRequest},
+		{off, upload(`"name":"a","size":1`), wire.CodeNotAvailable},
+		{upgrading, upload(`"name":"a","size":1`), wire.CodeNotReady},
+		{client, send(ids[1:]...), 0},
+		{client, send(ids...), wire.CodeLimitExceeded},
+		{client, send(ids[0], ids[0]), wire.CodeBadRequest},
+		{client, send("aaaaaaaaaa/../aaaaaaaaaa"), wire.CodeBadRequest},
+		{off, send(ids[0]), wire.CodeNotAvailable},
+		{upgrading, send(ids[0]), wire.CodeNotReady},
+		{upgrading, `"download":{"room":"team:a","offset":2}`, 0},
+		{off, `"download":{"room":"team:a","offset":2}`, wire.CodeNotAvailable},
+	} {
+		command := &wire.Command{}
+		if err := wire.Decode([]byte("{"+c.command+"}"), command); err != nil {
+			t.Fatal(c.command, err)
+		}
+		bad := Of(command).Check(c.from, command)
+		if (bad == nil) != (c.want == 0) || bad != nil && bad.Code != c.want {
+			t.Errorf("%s: got %v, want %v", c.command, bad, c.want)
+		}
+	}
+	for id, valid := range map[string]bool{ids[0]: true, "": false} {
+		if bad := CheckAttachment(&wire.Attachment{Id: id, Name: "a", Size: 1}); valid != (bad == nil) {
+			t.Errorf("an attachment with the ID %q: %v", id, bad)
+		}
+	}
+}
+
+func TestRestrictedTokenUploadsOnlyToItsRooms(t *testing.T) {
+	only, from := Only{"team:a", "direct:*"}, Caller{User: "ann"}
+	for m, allowed := range map[*wire.Upload]bool{
+		{Room: "team:a"}: true, {Room: "team:b"}: false, {User: "bob"}: false,
+	} {
+		if bad := only.Check(from, &wire.Command{Method: &wire.Command_Upload{Upload: m}}); allowed != (bad == nil) {
+			t.Errorf("%v: %v", m, bad)
+		}
+	}
+}

@@ -1,0 +1,68 @@
+package runner
+
+import (
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/request"
+)
+
+// verifyFiles submits a message once it has seen that the store has all of its files. An object cannot be replaced, and
+// is not deleted while its upload exists. So it is enough for the room to check again that the uploads exist.
+func (r *Run) verifyFiles(from request.Caller, hook *Moderation) {
+	query := request.AskUploads(from, r.Command)
+	r.Transport.Hold() // or the sender's next message could overtake this one
+	r.Transport.Gather([]*link.Up{query}, func(responses []*link.Down) {
+		answer, room := responses[0].GetAnswer(), query.GetAsk().GetUploads().Room
+		if err := r.Transport.Refusal(responses[0]); err != nil {
+			r.reject(answer.GetCode(), err)
+			return
+		}
+		var err *wire.Error
+		r.Transport.Offload(func() { err = checkStored(from, room, answer.Files) }, func() {
+			if err != nil {
+				r.reject(link.Code_BAD_REQUEST, err)
+				return
+			}
+			r.links = func() []*wire.DownloadLink { return downloadLinks(from, room, answer.Files) }
+			if !hook.intercept(r) {
+				r.Submit(nil)
+			}
+		})
+	})
+}
+
+func checkStored(from request.Caller, room string, files []*wire.Attachment) *wire.Error {
+	sizes, err := from.Files.Sizes(from.App, room, files)
+	if err != nil {
+		return wire.CodeNotReady.Error("send.files: the file store is not available", request.RetryDelay)
+	}
+	for i, f := range files {
+		if sizes[i] == 0 {
+			return request.Bad("send.files: %s has not been uploaded", f.Id).Wire()
+		} else if sizes[i] != f.Size {
+			return request.Bad("send.files: %s has %d bytes instead of %d", f.Id, sizes[i], f.Size).Wire()
+		}
+	}
+	return nil
+}
+
+func downloadLinks(from request.Caller, room string, files []*wire.Attachment) []*wire.DownloadLink {
+	reply := &wire.DownloadReply{}
+	for _, f := range files {
+		reply.Files = append(reply.Files, &wire.DownloadLink{File: f})
+	}
+	return from.Files.SignDownload(from.App, room, reply).Files
+}
+
+// submitAndSign submits upload or download, and adds the URLs to the reply.
+func (r *Run) submitAndSign(store request.FileStore) {
+	app, room := r.Messages[0].GetAct().App, r.Messages[0].GetAct().Room
+	r.Submit(func(reply *wire.Reply, err *wire.Error) {
+		if m := reply.GetUpload(); m.GetFile() != nil {
+			reply.Body = &wire.Reply_Upload{Upload: store.SignUpload(app, room, m)}
+		} else if m := reply.GetDownload(); m != nil {
+			reply.Body = &wire.Reply_Download{Download: store.SignDownload(app, room, m)}
+		}
+		r.Transport.Finish(reply, err)
+	})
+}

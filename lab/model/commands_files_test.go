@@ -1,0 +1,125 @@
+package model
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"muster/lab/testkit"
+)
+
+// The commands about attachments. A file's name is a marker.
+func init() {
+	register(map[string]command{
+		"upload": {4, inRoom(member, anyRoom, func(t *turn, _ *room) object {
+			return object{"name": t.content(), "size": len(fileContent)}
+		}), fileReserved},
+		"download": {3, onMessage(0, false, anyMessage, justOffset), nil},
+	})
+	rules = append(rules, checkDownload)
+	addOpenings(opening{"files", openWithFiles})
+}
+
+// openWithFiles sends a file before and after a user joins, and has everyone try to download both.
+func openWithFiles(r *run) {
+	author, newcomer := r.users[0], r.users[1]
+	m := r.createRoom("team", object{"history": "since_join"}, author, r.users[2])
+	sendFile := func() int64 {
+		reserved := r.client(author, "upload", m.address(author, object{"name": r.mark(), "size": len(fileContent)}))
+		args := object{"body": r.mark(), "files": []string{r.must(reserved).reply.str("file.id")}}
+		return r.must(r.client(author, "send", m.address(author, args))).reply.num("offset")
+	}
+	before := sendFile()
+	r.must(r.server(nil, "room.add", object{"room": m.id, "users": []string{newcomer.id}}))
+	for _, offset := range []int64{before, sendFile()} {
+		for _, u := range r.users {
+			r.client(u, "download", m.address(u, object{"offset": offset}))
+		}
+	}
+	r.must(r.client(author, "delete", m.address(author, object{"offset": before})))
+	r.client(author, "download", m.address(author, object{"offset": before}))
+}
+
+const fileContent = "content"
+
+// startBucket starts a stand-in for S3 that remembers only sizes, and returns the flags for it. It returns none for a
+// release without attachments. The tests in lab/e2e/files use a real server.
+func startBucket(t *testing.T) (flags []string) {
+	if help, _ := testkit.Run(t, "serve", "--help"); !strings.Contains(help, "--file-store") {
+		return nil
+	}
+	var sizes sync.Map
+	bucket := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch size, exists := sizes.Load(r.URL.Path); {
+		case r.Method == http.MethodPut:
+			n, _ := io.Copy(io.Discard, r.Body)
+			sizes.Store(r.URL.Path, n)
+		case r.Method == http.MethodDelete:
+			sizes.Delete(r.URL.Path)
+		case exists:
+			w.Header().Set("Content-Length", strconv.FormatInt(size.(int64), 10))
+		default:
+			w.WriteHeader(http.StatusNotFound)
+		}
+	}))
+	t.Cleanup(bucket.Close)
+	return []string{"--file-store", bucket.URL, "--file-access-key", "model", "--file-secret-key", "model"}
+}
+
+// upload is a file that is stored and has not been sent.
+type upload struct {
+	user     *user // nil for the backend
+	id, name string
+}
+
+func fileReserved(r *run, s *step) {
+	r.reveal(s.args, onlyUser(s.user, "access/unsent-file"))
+	req, _ := http.NewRequestWithContext(r.ctx, http.MethodPut, s.reply.str("url"), strings.NewReader(fileContent))
+	resp, err := r.cluster.http.Do(req)
+	if err != nil {
+		panic(outage(err.Error()))
+	}
+	resp.Body.Close()
+	s.room.uploads = append(s.room.uploads, &upload{s.user, s.reply.str("file.id"), s.args.str("name")})
+}
+
+// attachUpload adds one of the room's uploads to a message, and usually makes its owner the sender.
+func (t *turn) attachUpload(m *room, args object) {
+	file := pick(t.run, m.uploads...)
+	if file == nil || args.has("due") || !t.chance(70) {
+		return
+	}
+	if args["files"] = []string{file.id}; file.user != nil && !file.user.erased && t.chance(85) {
+		t.user = file.user
+	}
+}
+
+// filesSent gives the names of a new message's files the audience of the message.
+func (r *run) filesSent(s *step, m *message) {
+	for _, id := range s.args.strings("files") {
+		file := first(s.room.uploads, func(file *upload) bool { return file.id == id })
+		if file == nil || file.user != s.user {
+			r.violate("access/foreign-file", "the message has a file of another user or message")
+			continue
+		}
+		s.room.uploads = slices.DeleteFunc(s.room.uploads, func(other *upload) bool { return other == file })
+		r.reveal(file.name, s.room.messageAudience(m, func(*content) bool { return true }))
+	}
+}
+
+// checkDownload checks that a client gets the files of exactly those messages that history shows them.
+func checkDownload(r *run, s *step) {
+	if s.method != "download" || !s.byClient() || s.rights != allRights || s.room == nil ||
+		!s.room.timersIdle(s.roomBefore()) {
+		return
+	}
+	e := first(s.logs[s.room][s.user], func(e object) bool { return e.num("offset") == s.args.num("offset") })
+	if e.has("body") != s.reply.ok() || len(e.objects("files")) != len(s.reply.objects("files")) {
+		r.violate("access/download", "history has %s, but download returns %s", encode(e), s.reply.text)
+	}
+}
