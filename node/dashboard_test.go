@@ -115,6 +115,7 @@ func TestPrometheus(t *testing.T) {
 	nodes := must(node.StartCluster(ctx, 3, node.Config{
 		SyncFile: syncFile, Edge: unlimited, APIKey: []string{backendKey}, WebPushSubject: "mailto:ops@example.com",
 		Webhook: receiver(t, func([]byte) string { return "" }), WebhookSecret: []string{hookSecret},
+		FileStore: receiver(t, func([]byte) string { return "" }), FileAccessKey: "unused", FileSecretKey: "unused",
 	}))
 	defer nodes.Stop()
 	p := startPrometheus(ctx, t, nodes)

@@ -169,13 +169,3 @@ func TestRetentionAndTheEndOfARoomDeleteManyFiles(t *testing.T) {
 		}
 	}
 }
-
-func TestAdoptedFilesAreDeletedOnce(t *testing.T) {
-	w, out := newWorld(1), &kernel.Output{}
-	w.store["imported"] = true
-	files.Delete(out, roomID, files.Adopt([]*wire.Attachment{{Id: "imported", Size: 5}}))
-	w.step(uploads, &kernel.Input{Message: out.Messages[0].Body}, nil)
-	if w.drain(); len(w.store)+len(w.table(uploads)) > 0 {
-		t.Errorf("objects %v, rows %v", w.store, w.table(uploads))
-	}
-}

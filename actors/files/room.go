@@ -52,16 +52,6 @@ func Take(uploads []*Upload) (sent *Objects, writes []core.Put) {
 	return sent, writes
 }
 
-// Adopt returns the value of the SentRow for a message whose objects were not uploaded through this cluster. They
-// count towards nobody's quotas.
-func Adopt(files []*wire.Attachment) *Objects {
-	sent := &Objects{}
-	for _, f := range files {
-		sent.Objects = append(sent.Objects, &Object{Id: f.Id})
-	}
-	return sent
-}
-
 // Delete has a message's objects deleted. The room must delete their SentRow in the same step.
 func Delete(out *kernel.Output, room string, sent *Objects) {
 	for _, earlier := range slices.Backward(out.Messages) {

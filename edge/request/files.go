@@ -54,14 +54,6 @@ func checkUpload(from Caller, m *wire.Upload) *Fault {
 
 func checkDownload(from Caller, _ *wire.Download) *Fault { return checkStore(from, "download", false) }
 
-// CheckAttachment validates a reference to a file that was not uploaded through this cluster.
-func CheckAttachment(f *wire.Attachment) *Fault {
-	if !link.ValidFileID(f.GetId()) {
-		return Bad("id: must be the ID of a file")
-	}
-	return checkFile(f.Name, f.Type, f.Size)
-}
-
 func checkFile(name, mediaType string, size uint64) *Fault {
 	unsafe := func(r rune) bool { return r == '/' || r == '\\' || unicode.IsControl(r) }
 	switch {

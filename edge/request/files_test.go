@@ -67,11 +67,6 @@ func TestFileRequestsAreValidated(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", c.command, bad, c.want)
 		}
 	}
-	for id, valid := range map[string]bool{ids[0]: true, "": false} {
-		if bad := CheckAttachment(&wire.Attachment{Id: id, Name: "a", Size: 1}); valid != (bad == nil) {
-			t.Errorf("an attachment with the ID %q: %v", id, bad)
-		}
-	}
 }
 
 func TestRestrictedTokenUploadsOnlyToItsRooms(t *testing.T) {
