@@ -140,7 +140,7 @@ const userOr = (id: string | undefined, erased: boolean | undefined) =>
 
 const columns: Column<Report>[] = [
   ["Reported by", (r) => userOr(r.from, r.from_erased)],
-  ["Reason", (r) => r.reason],
+  ["Reason", (r) => r.reason && <span class="line">{r.reason}</span>],
   ["Comment", (r) => r.comment && <bdi class="line">{r.comment}</bdi>],
   ["Reported", (r) => <When at={r.at} />],
   ["Expires", (r) => <When at={r.expires_at} />],

@@ -24,10 +24,10 @@ const roomColumns: Column<RoomSummary>[] = [
   ["Room", (r) => <RoomName of={r} />],
   ["Details", ({ settings: s }) => listed(s?.lobby && "lobby", s?.closed ? "closed" : joinRules[s?.join ?? ""])],
   ["Owner", (r) => r.owner && <LinkTo page="user" id={r.owner} />],
-  ["Members", (r) => count(r.members ?? 0), "number"],
-  ["Messages", (r) => count(r.count ?? 0), "number"],
   ["Last message", (r) => r.count && <When at={r.at} />],
   ["Created", (r) => <When at={r.created_at} />],
+  ["Members", (r) => count(r.members ?? 0), "number"],
+  ["Messages", (r) => count(r.count ?? 0), "number"],
 ];
 
 /** Pages through the persistent rooms that match a filter. Give it a new key when the filter changes. */
@@ -103,8 +103,8 @@ export function ConversationsCard({ user }: { user: string }) {
             columns={[
               ["Room", (c) => <LinkTo page="room" id={c.room} />],
               ["With", (c) => c.user && <LinkTo page="user" id={c.user} />],
-              ["Unread", (c) => count(c.unread ?? 0), "number"],
               ["Last activity", (c) => <When at={c.at} />],
+              ["Unread", (c) => count(c.unread ?? 0), "number"],
             ]}
           />
         )}

@@ -230,7 +230,7 @@ func (c *consoleRig) testUsage(t *testing.T) {
 	tb.Eventually("one app", saying("h1", "app default")+" && "+saying(`[data-name="Rooms"] dd`, "^[2-9]$"))
 	goTo(tb, "usage?id=shop&app=shop")
 	tb.Eventually("an app without rooms", saying("#usage-rooms", "No rooms"))
-	goTo(tb, "usage?id=default&app=shop")
+	goTo(tb, "usage?app=shop")
 	choose(tb, `#usage-rooms [data-name="default/`+c.room+`"] a`)
 	tb.Eventually("a link leads into the room's own app", saying("#changes", "ann.*message sent"))
 
@@ -310,7 +310,7 @@ func (c *consoleRig) testModeration(t *testing.T) {
 		screenshot(tb, name)
 	}
 	const rows = `document.querySelectorAll("#rooms tbody tr").length`
-	check("rooms", saying("#rooms tr", "club:catsCat picturesida33")+" && "+rows+" === 50")
+	check("rooms", saying("#rooms tr", "club:catsCat picturesida.*33$")+" && "+rows+" === 50")
 	choose(tb, `#rooms [name="next"]`)
 	tb.Eventually("the second page", saying("#rooms tr", "topic:49open")+" && "+rows+" === 1")
 	tb.TypeInto(`#room-filter [name="member"]`, "joe\r")
@@ -319,7 +319,7 @@ func (c *consoleRig) testModeration(t *testing.T) {
 	tb.Eventually("any text is not a user", saying("#named", "No user or room has this ID"))
 	goTo(tb, "find?id=joe&app=forum")
 	choose(tb, `#named [data-name="user"] a`) // he has never connected, but is a member
-	check("conversations", saying("#conversations tr", "club:cats2")+" && "+testkit.Not(testkit.Visible(".notice")))
+	check("conversations", saying("#conversations tr", "club:cats.*2$")+" && "+testkit.Not(testkit.Visible(".notice")))
 
 	choose(tb, `nav a[href^="#reports"]`)
 	check("reports", saying(`.report[data-name="max"]`, "Buy followers! <img.*idaspamThird time.*joespam")+" && "+
