@@ -23,7 +23,7 @@ COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schem
 MODULES := clients/js/node_modules/.package-lock.json
 # What the console is made of.
 CONSOLE := edge/console/node_modules/.package-lock.json
-# Pusher's own packages, which are run against a cluster.
+# Pusher's own packages, eventsource and openapi-typescript, which tests run against Muster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
 .PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model kill chaos history fuzz bench peer colyseus realtime soak lint proto docs defects packages ci clean

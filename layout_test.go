@@ -156,8 +156,9 @@ var rules = map[string]rule{
 		module:     []string{"actors/link"},
 		thirdParty: []string{"github.com/standard-webhooks/standard-webhooks", "github.com/prometheus/client_golang"},
 	},
+	"edge/pushqueue": {module: []string{"actors/link", "edge/hooks"}},
 	"edge/webpush": {
-		module: []string{"actors/link", "clients/wire", "edge/hooks"},
+		module: []string{"actors/link", "clients/wire", "edge/hooks", "edge/pushqueue"},
 		thirdParty: []string{
 			"github.com/ergochat/webpush-go", "github.com/golang-jwt/jwt", "github.com/prometheus/client_golang",
 			"golang.org/x/sync", "golang.org/x/time/rate",

@@ -73,6 +73,7 @@ type Config struct {
 	// Channels enables the channels of the Pusher protocol, and ChannelWebhooks selects their webhook events.
 	Channels        bool
 	ChannelWebhooks []string
+	ChannelUserInfo int // the most bytes of a member's user_info; 0 selects 1 KiB
 	// Push enables push notifications, which are delivered as events.
 	Push bool
 	// Upgraded reports whether every node supports push notifications and channels. Default: they do.
@@ -119,7 +120,8 @@ func New(cfg Config) (_ *Node, err error) {
 		Stats:  &stats.UserStats,
 		Linger: cmp.Or(cfg.Linger, 10*time.Second), Graph: cfg.Graph, Audit: cfg.Audit}
 	roomConfig := &occupancyhost.Config{
-		Room: cfg.Room, Channels: cfg.Channels, Webhooks: cfg.ChannelWebhooks, Active: &stats.Rooms}
+		Room: cfg.Room, Channels: cfg.Channels, Webhooks: cfg.ChannelWebhooks, UserInfo: cfg.ChannelUserInfo,
+		Active: &stats.Rooms}
 	quotas := cfg.Quotas.WithDefaults()
 	reportLimits := cfg.Reports.WithDefaults()
 	chatConfig := &chathost.Config{

@@ -58,5 +58,14 @@ func TestCursorsOfPushServices(t *testing.T) {
 		if webhook, _ := c.node.HookCursor(5); own != 8 || other != 0 || webhook != 0 {
 			t.Errorf("cursors %d, %d, %d", own, other, webhook)
 		}
+		for _, list := range []string{"two pushes", ""} {
+			if err := google.SetWaiting(5, []byte(list)); err != nil {
+				t.Fatal(err)
+			}
+			stored, err := google.Waiting(5)
+			if cursor, _ := google.HookCursor(5); string(stored) != list || err != nil || cursor != 8 {
+				t.Errorf("waiting: got %q (%v) and cursor %d, want %q", stored, err, cursor, list)
+			}
+		}
 	})
 }

@@ -38,6 +38,10 @@ func slows(name, within, next string) series {
 	return series{bucket(within): "0+100x20 2050+50x20", bucket(next): "0+100x41", bucket("+Inf"): "0+100x41"}
 }
 
+func pushCounter(service, outcome string) string {
+	return fmt.Sprintf("muster_webpush_pushes_total{service=%q,outcome=%q}", service, outcome)
+}
+
 // sicknesses have, for each alert, what is well for 20 minutes, though near to its bound, and then is not.
 var sicknesses = map[string][]series{
 	"MusterNodeDown":        {{`up{job="muster"}`: turnsOff, `up{job="other"}`: "0x41"}},
@@ -68,6 +72,10 @@ var sicknesses = map[string][]series{
 	"MusterLogDropped":         {{"muster_log_dropped_total": rises}},
 	"MusterGhosts":             {{"muster_audit_findings": "0x10 1x30"}},
 	"MusterDataLost":           {{"muster_core_resume_ahead_total": turnsOn}},
+	"MusterWebPushRejected": {
+		{pushCounter("apple", "sent"): "0+100x41", pushCounter("apple", "refused"): "0+24x20 580+100x20"},
+		{pushCounter("google", "sent"): "0+900x41", pushCounter("apple", "failed"): "0x15 1x4 2+1x20"},
+	},
 	"MusterLobbyBroken": {
 		{"muster_lobby_broken_total": turnsOn}, {"muster_core_listed_without_lobby_total": turnsOn},
 	},

@@ -79,7 +79,7 @@ type Config struct {
 	CheckRooms       []string      `name:"check-rooms" topic:"webhooks" default:"*" help:"Room kinds that the moderation hook checks, or * for all kinds. With KIND:allow, messages are stored unchecked while the hook is failing."`
 	CheckTimeout     time.Duration `name:"check-timeout" topic:"webhooks" default:"1s" min:"100ms" max:"5s" help:"How long to wait for the moderation hook to respond."`
 
-	WebPushSubject string        `name:"webpush-subject" topic:"push" default:"" help:"Enable Web Push, with this contact address for push services (a mailto: or https: URL). Implies --push."`
+	WebPushSubject string        `name:"webpush-subject" topic:"push" default:"" help:"Enable Web Push, with this contact address for push services (a mailto: or https: URL). Apple requires a public domain. Implies --push."`
 	WebPushHosts   []string      `name:"webpush-hosts" topic:"push" default:"" help:"Push services to allow in addition to those of Google, Mozilla, Apple and Microsoft. Muster connects to a private IP address only for hosts in this setting."`
 	WebPushCA      string        `name:"webpush-ca" topic:"push" default:"" help:"PEM file with the CA certificates to trust for --webpush-hosts, instead of the system's."`
 	WebPushTTL     time.Duration `name:"webpush-ttl" topic:"push" default:"24h" min:"0s" max:"28d" help:"How long a push service keeps a notification for a browser that is offline. With 0s, it is delivered immediately or dropped."`
@@ -97,7 +97,9 @@ type Config struct {
 	PusherAppID         string   `name:"pusher-app-id" topic:"pusher" default:"1" help:"Pusher app ID. Digits only."`
 	PusherKey           string   `name:"pusher-key" topic:"pusher" default:"" help:"Pusher app key, which is public. With --dev, the default is \"dev\"."`
 	PusherSecret        string   `name:"pusher-secret" topic:"pusher" default:"" secret:"true" help:"Pusher app secret, at least 16 characters. With --dev, the default is \"dev\"."`
-	PusherClientEvents  bool     `name:"pusher-client-events" topic:"pusher" default:"false" help:"Let subscribers of private and presence channels send client events. Always on with --dev."`
+	PusherClientEvents  bool     `name:"pusher-client-events" topic:"pusher" default:"false" help:"Let subscribers of private and presence channels send client events. On by default with --dev."`
+	PusherMaxEvent      int      `name:"pusher-max-event-bytes" topic:"pusher" default:"10240" min:"1" max:"262144" help:"Maximum size of an event's data, in bytes. A client event must also fit in a frame of 64 KiB."`
+	PusherMaxUserInfo   int      `name:"pusher-max-user-info-bytes" topic:"pusher" default:"1024" min:"1" max:"16384" help:"Maximum size of a presence member's user_info, in bytes. Above 1024, the limit of 10,000 members per channel shrinks in proportion. Use the same value on all nodes."`
 	PusherWebhook       string   `name:"pusher-webhook" topic:"pusher" default:"" help:"URL that receives Pusher webhooks."`
 	PusherWebhookEvents []string `name:"pusher-webhook-events" topic:"pusher" default:"channel_occupied,channel_vacated,member_added,member_removed,cache_miss" help:"Events to send to --pusher-webhook. In addition to the defaults, client_event is available."`
 

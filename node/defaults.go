@@ -75,6 +75,9 @@ func (c *Config) TryOut(given func(setting string) bool) (set []string) {
 	if !given("client-rooms") {
 		c.ClientRooms, set = true, append(set, "client-rooms")
 	}
+	if c.Pusher && !given("pusher-client-events") {
+		c.PusherClientEvents, set = true, append(set, "pusher-client-events")
+	}
 	if c.Push && !given("webpush-subject") {
 		c.WebPushSubject, set = devSubject, append(set, "webpush-subject")
 	}

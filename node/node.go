@@ -243,6 +243,7 @@ func (n *Node) startCore() error {
 			GraceGone: n.cfg.GraceGone, GraceSilence: n.cfg.GraceSilence, GraceDrain: n.cfg.GraceDrain,
 		},
 		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Upgraded: n.anyUser, Channels: n.cfg.Pusher,
+		ChannelUserInfo: n.cfg.PusherMaxUserInfo,
 	}
 	if n.cfg.PusherWebhook != "" {
 		cfg.ChannelWebhooks = n.cfg.PusherWebhookEvents

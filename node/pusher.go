@@ -62,7 +62,8 @@ func (n *Node) startPusher() {
 		return
 	}
 	n.pusher = pusher.New(pusher.Config{
-		Credentials: n.cfg.pusherApp(), Edge: n.edge, ClientEvents: n.cfg.PusherClientEvents || n.cfg.Dev,
+		Credentials: n.cfg.pusherApp(), Edge: n.edge, ClientEvents: n.cfg.PusherClientEvents,
+		MaxEvent: n.cfg.PusherMaxEvent, MaxUserInfo: n.cfg.PusherMaxUserInfo,
 		Upgraded: n.anyUser, Now: n.clock.Now, Actions: n.actions,
 	})
 	n.registry.MustRegister(n.pusher.Collectors()...)

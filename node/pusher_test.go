@@ -262,16 +262,21 @@ func TestPusherPingsAndDrains(t *testing.T) {
 	cfg := pusherConfig()
 	cfg.Ping, cfg.Pong, cfg.DrainWindow = time.Second, 5*time.Second, time.Second
 	a, pings := startPusher(t, cfg), 0
-	drained := make(chan struct{})
+	answered, drained := make(chan struct{}), make(chan struct{})
 	s := a.dial("key", &websocket.DialOptions{OnPingReceived: func(context.Context, []byte) bool {
 		if pings++; pings == 2 { // so the first pong has counted, and the socket has outlived the time for a connect
-			go func() { a.node.Drain(t.Context()); close(drained) }()
+			go func() { <-answered; a.node.Drain(t.Context()); close(drained) }()
 		}
 		return true
 	}})
 	s.next("pusher:connection_established")
+	var pingErr error
+	go func() { pingErr = s.ws.Ping(s.ctx); close(answered) }() // as .NET and Swift do; later pongs must still count
 	if s.closes(4200); pings >= 2 {
 		<-drained
+	}
+	if <-answered; pingErr != nil {
+		t.Errorf("the client's ping: %v", pingErr)
 	}
 }
 

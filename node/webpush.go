@@ -11,7 +11,7 @@ import (
 
 	"muster/actors"
 	"muster/actors/link"
-	"muster/edge/hooks"
+	"muster/edge/pushqueue"
 	"muster/edge/secret"
 	"muster/edge/webpush"
 )
@@ -76,7 +76,7 @@ func (n *Node) startWebPush(core *actors.Node) error {
 	}
 	n.webPush = webpush.New(webpush.Config{
 		Subject: n.cfg.WebPushSubject, Services: n.cfg.pushServices(), Roots: roots, TTL: n.cfg.WebPushTTL,
-		Events: func(service string) hooks.Source { return core.PushEvents(service) },
+		Events: func(service string) pushqueue.Store { return core.PushEvents(service) },
 		Key:    n.vapidKey, Drop: core.DropPushToken, Now: n.clock.Now, Log: n.log,
 	})
 	n.registry.MustRegister(n.webPush)

@@ -7,7 +7,7 @@ const (
 	channelSign = "#"
 
 	MaxChannel        = 200    // bytes of a name
-	MaxChannelMembers = 10_000 // so that all of them fit into one message
+	MaxChannelMembers = 10_000 // with infos of 1 KiB; see ChannelMembers
 	MaxChannelsListed = 10_000 // of one shard
 
 	// ChannelEventType stands before Pusher's name of a webhook event, in the type of an Event.
@@ -15,6 +15,10 @@ const (
 	// MemberErased names the ChannelEvent by which a core has edges close the sockets of its User.
 	MemberErased = "pusher_internal:member_erased"
 )
+
+// ChannelMembers returns how many members a channel can have if each info has up to maxInfo bytes. All of them must
+// fit into one message.
+func ChannelMembers(maxInfo int) int { return MaxChannelMembers * 1024 / max(maxInfo, 1024) }
 
 // ChannelRoom is the id of a channel's room.
 func ChannelRoom(name string) string { return channelSign + name }

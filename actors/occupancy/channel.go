@@ -64,8 +64,25 @@ func (r *Room) MembershipChanges() (joined []Occupant, left []string) {
 	return joined, left
 }
 
+func (r *Room) noteInfo(user string) {
+	if r.updated == nil {
+		r.updated = map[string]bool{}
+	}
+	r.updated[user] = true
+}
+
+// InfoChanges returns the members who stayed in a channel since ClearMembershipChanges but changed their info, sorted.
+func (r *Room) InfoChanges() (changed []Occupant) {
+	for _, user := range slices.Sorted(maps.Keys(r.updated)) {
+		if m := r.members[user]; m != nil && m.isVisible() && !r.moved[user] {
+			changed = append(changed, m.now)
+		}
+	}
+	return changed
+}
+
 // ClearMembershipChanges is called when the changes are stored.
-func (r *Room) ClearMembershipChanges() { r.moved = nil }
+func (r *Room) ClearMembershipChanges() { r.moved, r.updated = nil, nil }
 
 // Counts returns the number of visible occupants and of live places that subscribe.
 func (r *Room) Counts() (occupants, subscribers int) {

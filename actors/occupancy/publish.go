@@ -21,6 +21,9 @@ func (r *Room) changeMember(m *member, f func()) {
 	if was != is {
 		r.noteMembership(m.now.User)
 	}
+	if r.cfg.Channel && is && before.Info != m.now.Info {
+		r.noteInfo(m.now.User)
+	}
 	if was && before.Sight != 0 {
 		r.restricted--
 	}

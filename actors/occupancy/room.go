@@ -27,6 +27,7 @@ type Room struct {
 	connected        map[string]int  // connected places, by user
 	connectedChanged bool            // in this step
 	moved            map[string]bool // users who joined or left a channel
+	updated          map[string]bool // members of a channel whose info changed
 
 	mode      Mode               // of the last change
 	published uint64             // its version

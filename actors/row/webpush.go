@@ -9,6 +9,16 @@ import (
 // PushCursorKey returns the key of the cursor of a push service.
 func PushCursorKey(service string) []byte { return append([]byte{kindPushCursor}, service...) }
 
+// PushWaitingKey returns the key of the pushes that a service's cursor has passed, but that wait for a retry. It is
+// among the cursors, where earlier releases ignore it. No service has "#" in its name.
+func PushWaitingKey(service string) []byte { return PushCursorKey(service + "#waiting") }
+
+// EncodePushWaiting returns the value of that row. Package edge/pushqueue defines its content.
+func EncodePushWaiting(content []byte) []byte { return append([]byte{codec.Base}, content...) }
+
+// DecodePushWaiting returns the content of that row.
+func DecodePushWaiting(v []byte) ([]byte, error) { return codec.Open(v) }
+
 // VAPIDKey returns the key of the row with the cluster's private key for Web Push.
 func VAPIDKey() []byte { return []byte{kindVAPID} }
 

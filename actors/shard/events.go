@@ -176,6 +176,27 @@ func (c Consumer) SetHookCursor(shard uint32, seq uint64, _ []*link.Event) error
 	return c.Node.write(shard, []row.Write{row.Put(row.PushCursorKey(c.Name), row.EncodeCursor(seq))})
 }
 
+// Waiting returns what SetWaiting last stored for a shard, or nothing.
+func (c Consumer) Waiting(shard uint32) ([]byte, error) {
+	if !c.Node.Serves(shard) {
+		return nil, ErrNotLeader
+	}
+	v, ok, err := c.Node.cfg.Store.Get(shard, row.PushWaitingKey(c.Name))
+	if err != nil || !ok {
+		return nil, err
+	}
+	return row.DecodePushWaiting(v)
+}
+
+// SetWaiting stores the consumer's list of events that its cursor has passed but that it has not finished. It returns
+// when that is durable.
+func (c Consumer) SetWaiting(shard uint32, list []byte) error {
+	if !c.Ready() {
+		return nil
+	}
+	return c.Node.write(shard, []row.Write{row.Put(row.PushWaitingKey(c.Name), row.EncodePushWaiting(list))})
+}
+
 // eventLog serves an open shard's events to edge nodes, and deletes old ones.
 type eventLog struct {
 	shard     *Shard

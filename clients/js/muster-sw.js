@@ -19,11 +19,14 @@
     /** Builds the message for the text of a reply. */
     message: (text) => ({ body: { text }, preview: [...text].slice(0, 256).join("") }),
 
-    /** Sends a command and resolves to its reply. It retries temporary errors, so give writes a client_id. */
-    async call(method, params = {}) {
+    /**
+     * Sends a command and resolves to its reply. It retries temporary errors, so give writes a client_id. `device` is
+     * the device ID, for the commands that need one.
+     */
+    async call(method, params = {}, device = "") {
       const body = JSON.stringify({ [method]: params });
       for (let n = 1; ; n++) {
-        const answer = await post(body).catch(({ message }) => ({ message, retryable: true }));
+        const answer = await post(body, device).catch(({ message }) => ({ message, retryable: true }));
         if (answer[method]) return answer[method];
         if (!answer.retryable || n === TRIES) throw Object.assign(new Error(answer.message), answer);
         await new Promise((again) => setTimeout(again, answer.retry_after_ms ?? 500 * n));
@@ -38,9 +41,11 @@
     },
   };
 
-  const post = async (body) => {
+  const post = async (body, device) => {
+    const url = new URL(self.muster.url, self.location.href);
+    if (device) url.searchParams.set("device_id", device);
     const headers = { Authorization: `Bearer ${await self.muster.token()}` };
-    return (await fetch(self.muster.url, { method: "POST", headers, body })).json();
+    return (await fetch(url.href, { method: "POST", headers, body })).json();
   };
 }
 
@@ -52,7 +57,7 @@ self.addEventListener("push", (event) => {
     return; // not Muster's, so another listener's
   }
   if (!message?.notification?.tag?.startsWith("muster:")) return;
-  const { title, body, tag, navigate, data } = message.notification;
+  const { title, body, icon, tag, navigate, data } = message.notification;
   // Also while a page is visible: browsers punish a push that shows nothing, and the server has seen who is there.
   const show = async () => {
     const [shown] = await self.registration.getNotifications({ tag }).catch(() => []);
@@ -61,12 +66,39 @@ self.addEventListener("push", (event) => {
     const actions = Object.entries(speaks ? self.muster.actions : {})
       .filter(([, title]) => title)
       .map(([name, title]) => ({ action: `muster:${name}`, title, type: name === "reply" ? "text" : "button" }));
-    await self.registration.showNotification(title, { body, tag, renotify, actions, data: { ...data, navigate } });
+    const options = { body, icon, tag, renotify, actions, data: { ...data, navigate } };
+    await self.registration.showNotification(title, options);
     await self.navigator.setAppBadge?.(message.app_badge).catch(() => {});
     // If this fails, the sender sees it delivered when the page connects.
     if (speaks) await self.muster.call("ack", { rooms: [{ room: data.room, offset: data.offset }] }).catch(() => {});
   };
   event.waitUntil(show());
+});
+
+// The browser has replaced or dropped the subscription. Without a new one, pushes stop until the page is opened again.
+self.addEventListener("pushsubscriptionchange", (event) => {
+  const { pushManager, scope } = self.registration;
+  /** The cookies may belong to another user by now. The server chooses which claim holds the user ID. */
+  const isSignedIn = async (user) => {
+    const payload = (await self.muster.token()).split(".")[1].replaceAll("-", "+").replaceAll("_", "/");
+    const claims = JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(payload), (c) => c.charCodeAt(0))));
+    return Object.values(claims).some((value) => String(value) === user);
+  };
+  const renew = async () => {
+    const saved = await caches.match(scope, { cacheName: "muster-push" }); // written by the page
+    if (!saved) return; // the subscription is not Muster's, or the user has ended it
+    const { user, device, vapid, url } = await saved.json();
+    for (const page of await self.clients.matchAll({ type: "window", includeUncontrolled: true }))
+      page.postMessage({ musterPush: "changed" });
+    if (!self.muster.token || !(await isSignedIn(user))) return;
+    const subscription =
+      (await pushManager.getSubscription()) ??
+      (await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: vapid }));
+    const { endpoint, keys } = subscription.toJSON();
+    const token = JSON.stringify({ endpoint, keys, vapid, url });
+    await self.muster.call("device", { provider: "webpush", token }, device);
+  };
+  event.waitUntil(self.navigator.locks ? self.navigator.locks.request("muster.push", renew) : renew());
 });
 
 self.addEventListener("notificationclick", (event) => {
@@ -86,9 +118,9 @@ self.addEventListener("notificationclick", (event) => {
     return page.focus();
   };
   // What the server has not taken is shown again, with what the user has typed.
-  const { title, body, tag, actions, data } = event.notification;
+  const { title, body, icon, tag, actions, data } = event.notification;
   const again = () =>
-    self.registration.showNotification(title, { body: `⚠ ${event.reply || body}`, tag, actions, data });
+    self.registration.showNotification(title, { body: `⚠ ${event.reply || body}`, icon, tag, actions, data });
   if (event.action === "muster:read")
     event.waitUntil(self.muster.call("read", { room: about.room, offset: about.offset }).catch(again));
   else if (event.action === "muster:reply" && event.reply)

@@ -2,8 +2,11 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
+	"fmt"
 	"net/http/httptest"
 	"os"
+	"strings"
 	"testing"
 
 	"muster/edge"
@@ -34,4 +37,34 @@ func TestOpenAPIGolden(t *testing.T) {
 			t.Errorf("%s differs: look at the change, then go test ./cmd/muster -run Golden -update", file)
 		}
 	}
+}
+
+// Code generators turn a list without an item type into a list of unknown values, and make a field with a default
+// required.
+func TestOpenAPISuitsGenerators(t *testing.T) {
+	text, err := os.ReadFile("testdata/openapi.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var document map[string]any
+	if err := json.Unmarshal(text, &document); err != nil {
+		t.Fatal(err)
+	}
+	var check func(path string, node map[string]any)
+	check = func(path string, node map[string]any) {
+		items, _ := node["items"].(map[string]any)
+		if strings.Contains(fmt.Sprint(node["type"]), "array") && items["type"] == nil && items["$ref"] == nil &&
+			!strings.HasSuffix(path, "/properties") {
+			t.Errorf("%s: the items have no type", path)
+		}
+		if node["default"] != nil && node["type"] != nil && strings.Contains(path, "/properties/") {
+			t.Errorf("%s: a field has the keyword default", path)
+		}
+		for name, value := range node {
+			if child, ok := value.(map[string]any); ok {
+				check(path+"/"+name, child)
+			}
+		}
+	}
+	check("", document)
 }

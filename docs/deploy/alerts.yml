@@ -99,6 +99,13 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "Web Push delivery from {{ $labels.instance }} to {{ $labels.service }} is more than 5 minutes behind"}
+      - alert: MusterWebPushRejected
+        expr: >
+          sum by (service) (increase(muster_webpush_pushes_total{outcome=~"refused|failed"}[15m]))
+          > 2 + 0.2 * sum by (service) (increase(muster_webpush_pushes_total{outcome=~"sent|refused|failed"}[15m]))
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "More than 20% of the Web Push notifications to {{ $labels.service }} are rejected or fail"}
       - alert: MusterFileStoreFailing
         expr: increase(muster_files_operations_total{outcome="error"}[5m]) > 0
         for: 10m

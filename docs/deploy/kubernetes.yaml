@@ -27,7 +27,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: {name: muster} # for clients: point your ingress or load balancer here
+metadata: {name: muster} # for clients and Pusher's HTTP API: route the paths in docs/operations/proxies.md here
 spec:
   selector: {app: muster, role: edge}
   ports:

@@ -334,7 +334,7 @@ var allShards = func() (all []uint32) {
 
 // serveOpenAPI renders the document once, with its schemas in a stable order.
 func (a *API) serveOpenAPI() error {
-	asJSON, err := json.MarshalIndent(a.huma.OpenAPI(), "", "  ")
+	asJSON, err := marshalOpenAPI(a.huma.OpenAPI())
 	if err != nil {
 		return err
 	}
@@ -347,6 +347,49 @@ func (a *API) serveOpenAPI() error {
 	a.mux.HandleFunc("GET /v1/openapi.json", static("application/openapi+json", asJSON))
 	a.mux.HandleFunc("GET /v1/openapi.yaml", func(w http.ResponseWriter, r *http.Request) { serveYAML()(w, r) })
 	return nil
+}
+
+// marshalOpenAPI renders the document in the form that code generators need, which differs from the schemas that
+// validate requests. The items of a batch have their type, although any value is accepted. A field's default is in its
+// description, because generators make a field with the keyword "default" required.
+func marshalOpenAPI(doc *huma.OpenAPI) ([]byte, error) {
+	original := map[*huma.Schema]huma.Schema{}
+	var adapt func(*huma.Schema)
+	adapt = func(s *huma.Schema) {
+		if _, done := original[s]; done || s == nil {
+			return
+		}
+		original[s] = *s
+		if len(s.AnyOf) == 2 && s.AnyOf[1].Description == invalidItem {
+			*s = *s.AnyOf[0]
+			s.Description = invalidItem
+		}
+		if s.Default != nil {
+			s.Description, s.Default = fmt.Sprintf("%s The default is %v.", s.Description, s.Default), nil
+		}
+		adapt(s.Items)
+		for _, field := range s.Properties {
+			adapt(field)
+		}
+	}
+	for _, s := range doc.Components.Schemas.Map() {
+		adapt(s)
+	}
+	for _, path := range doc.Paths {
+		for _, op := range []*huma.Operation{path.Post, path.Put, path.Patch} {
+			if op != nil && op.RequestBody != nil {
+				for _, content := range op.RequestBody.Content {
+					adapt(content.Schema)
+				}
+			}
+		}
+	}
+	defer func() {
+		for s, was := range original {
+			*s = was
+		}
+	}()
+	return json.MarshalIndent(doc, "", "  ")
 }
 
 func static(contentType string, data []byte) http.HandlerFunc {

@@ -33,6 +33,12 @@ type Error struct {
 	status int
 }
 
+// TransformSchema implements huma.SchemaTransformer. It gives the lobbies, which are already encoded, their type.
+func (*Error) TransformSchema(r huma.Registry, s *huma.Schema) *huma.Schema {
+	s.Properties["lobbies"].Items = component(r, nameOf(&wire.ListedLobby{}))
+	return s
+}
+
 func (e *Error) Error() string  { return e.Name + ": " + e.Message }
 func (e *Error) GetStatus() int { return e.status }
 

@@ -84,9 +84,9 @@ func (a *API) events() {
 		Description: "Returns the events after a cursor. These are the same events that webhooks deliver. Reading " +
 			"does not consume them, so any number of readers can each keep their own cursor. Send Accept: " +
 			"text/event-stream to receive events as they happen, as server-sent events. In a stream, the id of the " +
-			"last event of each batch is the cursor. The cursor is also sent on its own at the start and after a " +
-			"period without events. Resume with the Last-Event-ID header. An event named missed has the same meaning " +
-			"as the missed field.",
+			"last event of each batch is the cursor. So is the id of an event named cursor, which has no other " +
+			"content and is sent at the start and after a period without events. Resume with the Last-Event-ID " +
+			"header. An event named missed has the same meaning as the missed field.",
 	}, a.listEvents)
 	handle(a, huma.Operation{
 		OperationID: "dead-events", Method: http.MethodGet, Path: "/v1/events/dead", Tags: tag,

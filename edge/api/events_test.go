@@ -327,6 +327,8 @@ func TestStream(t *testing.T) {
 				typ = value
 			case name == "data":
 				data = value
+			case s.Text() == "" && typ == "cursor":
+				id, typ, data = "", "", ""
 			case s.Text() == "" && typ != "":
 				return id, typ, data
 			}

@@ -21,13 +21,13 @@ func (i *Item[T]) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// Schema takes anything, but says what is wanted.
+// Schema accepts any value, so that a bad item does not fail the request. The OpenAPI document shows only the first
+// alternative; see marshalOpenAPI.
 func (Item[T]) Schema(r huma.Registry) *huma.Schema {
-	return &huma.Schema{AnyOf: []*huma.Schema{
-		r.Schema(reflect.TypeFor[T](), true, ""),
-		{Description: "An invalid item gets an error in its own result and does not fail the request."},
-	}}
+	return &huma.Schema{AnyOf: []*huma.Schema{r.Schema(reflect.TypeFor[T](), true, ""), {Description: invalidItem}}}
 }
+
+const invalidItem = "An invalid item gets an error in its own result and does not fail the request."
 
 // halfOutsideItems finds half a character in a body, but not in the lists whose items are checked one by one.
 func halfOutsideItems(body []byte) *wire.FieldError {

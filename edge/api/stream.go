@@ -90,9 +90,9 @@ func (a *API) stream(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// bookmark tells the reader the cursor and nothing else: an id without data is remembered and fires no event. So who comes back
-// before anything has happened goes on there, too.
-func bookmark(at *places) []byte { return fmt.Appendf(nil, "id: %s\n\n", at) }
+// bookmark returns an event that only carries the cursor, so that a reader can resume before any other event arrives.
+// It has data because some libraries ignore an id without any.
+func bookmark(at *places) []byte { return fmt.Appendf(nil, "id: %s\nevent: cursor\ndata: {}\n\n", at) }
 
 // streamed is a page as server-sent events. Only the last carries the cursor: who comes back after a broken batch
 // gets all of it again.

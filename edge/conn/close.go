@@ -70,7 +70,8 @@ func (s *Socket) Bye() {
 // Lost ends a socket whose peer has gone. err is the read error. Only the reading goroutine may call it.
 func (s *Socket) Lost(err error) {
 	cause := link.Cause_GONE
-	if websocket.CloseStatus(err) == websocket.StatusNormalClosure {
+	// A dialect's clients also close normally when they are about to reconnect, so they keep their grace period.
+	if s.speaker == nil && websocket.CloseStatus(err) == websocket.StatusNormalClosure {
 		cause = link.Cause_BYE
 	}
 	if from, ok := s.Advance(closing); ok {

@@ -40,20 +40,3 @@ func (s *Socket) translate(frames []byte) (out []byte) {
 	}
 	return out
 }
-
-// readPong consumes the next frame if it is a dialect's WebSocket pong. The library would go on to wait for a message
-// and so block the goroutine.
-func (s *Socket) readPong() bool {
-	if s.speaker == nil {
-		return false
-	}
-	if next, err := s.br.Peek(1); err != nil || next[0] != opPong {
-		return false
-	}
-	if _, err := s.skipFrame(); err != nil {
-		return false
-	}
-	s.lastRead.Store(s.server.Now())
-	s.chargeFrame()
-	return true
-}

@@ -81,7 +81,7 @@ func (s *Socket) readFrame() bool {
 	if s.Closing() {
 		return s.awaitCloseFrame()
 	}
-	if s.readPong() {
+	if s.readPingOrPong() {
 		return true
 	}
 	typ, r, err := s.ws.Reader(context.Background())
@@ -106,6 +106,34 @@ func (s *Socket) readFrame() bool {
 	default:
 		s.Lost(err)
 		return false
+	}
+	return true
+}
+
+// readPingOrPong handles the next frame if it is a valid WebSocket ping or pong. The library would go on to wait for a
+// message, which blocks a goroutine and hides all pongs until then. Errors are left for the library to report.
+func (s *Socket) readPingOrPong() bool {
+	const masked, maskSize, maxPayload = 0x80, 4, 125
+	head, err := s.br.Peek(2)
+	if err != nil || head[0] != opPing && head[0] != opPong || head[1] < masked || head[1] > masked+maxPayload {
+		return false
+	}
+	frame, err := s.br.Peek(2 + maskSize + int(head[1]-masked))
+	if err != nil {
+		return false
+	}
+	if frame[0] == opPing {
+		mask, payload := frame[2:2+maskSize], frame[2+maskSize:]
+		pong := appendHeader(make([]byte, 0, len(frame)), opPong, len(payload))
+		for i, b := range payload {
+			pong = append(pong, b^mask[i%maskSize])
+		}
+		s.WriteRaw(pong, true)
+	}
+	s.br.Discard(len(frame))
+	if s.speaker != nil { // in Muster's own protocol, only a message shows that the client's code is running
+		s.lastRead.Store(s.server.Now())
+		s.chargeFrame()
 	}
 	return true
 }

@@ -25,6 +25,7 @@ type Source interface {
 type Feed struct {
 	source  Source
 	log     *slog.Logger
+	open    func(ctx context.Context, shard uint32) Taker // may be nil
 	deliver func(w *worker, events []*link.Event, missed *gap) (dead []*link.Event, err error)
 
 	ctx  context.Context
@@ -38,9 +39,31 @@ type Feed struct {
 // NewFeed makes a feed, which does nothing before a shard is opened. take returns when it is done with a batch, or ctx
 // has ended; it reports whether any of the events was for it.
 func NewFeed(source Source, log *slog.Logger, take func(ctx context.Context, events []*link.Event) bool) *Feed {
+	return NewShardFeed(source, log, func(ctx context.Context, _ uint32) Taker {
+		return takerFunc(func(events []*link.Event) bool { return take(ctx, events) })
+	})
+}
+
+// Taker receives the events of one shard while this node leads it.
+type Taker interface {
+	// Take returns when it is done with a batch or the shard has closed. It reports whether any event was for it.
+	Take(events []*link.Event) bool
+	// Close is called after the shard has closed. The shard's next Taker starts only after Close has returned.
+	Close()
+}
+
+type takerFunc func([]*link.Event) bool
+
+func (f takerFunc) Take(events []*link.Event) bool { return f(events) }
+func (takerFunc) Close()                           {}
+
+// NewShardFeed is NewFeed for a taker that keeps state per shard. open is called each time this node starts to lead a
+// shard, with a context that ends when the shard closes.
+func NewShardFeed(source Source, log *slog.Logger, open func(ctx context.Context, shard uint32) Taker) *Feed {
 	f := newFeed(source, log)
+	f.open = open
 	f.deliver = func(w *worker, events []*link.Event, _ *gap) ([]*link.Event, error) {
-		if !take(w.ctx, events) && w.ctx.Err() == nil {
+		if !w.taker.Take(events) && w.ctx.Err() == nil {
 			return nil, errPassed
 		}
 		return nil, w.ctx.Err()

@@ -19,6 +19,7 @@ type worker struct {
 	feed  *Feed
 	shard uint32
 	term  uint64
+	taker Taker // nil for the webhook
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -49,6 +50,10 @@ const maxPassed = 1000
 func (w *worker) run() {
 	defer w.oldest.Store(0)
 	w.load()
+	if w.feed.open != nil {
+		w.taker = w.feed.open(w.ctx, w.shard)
+		defer w.taker.Close()
+	}
 	for try := 1; w.ctx.Err() == nil; try++ {
 		switch err := w.step(); {
 		case err == nil || errors.Is(err, errBack):

@@ -21,6 +21,8 @@ import (
 const (
 	askAgain = 250 * time.Millisecond // up to twice as long
 	askFor   = 10 * time.Second       // longer than a shard is without a leader, and settles
+
+	infoTimeout = 5 * time.Second // how long a new subscriber waits for the list to show their user_info
 )
 
 // shard is the channels of one shard that have subscribers here. It belongs to the shard's turns, as all here does.
@@ -40,6 +42,10 @@ type channel struct {
 // listed is a member as it stands in that frame: as JSON within a string.
 type listed struct{ id, info string }
 
+func listing(user, info string) listed {
+	return listed{within(text(user)), within(string(infoOf(info)))}
+}
+
 func within(json string) string {
 	quoted := text(json)
 	return quoted[1 : len(quoted)-1]
@@ -53,6 +59,7 @@ type subscription struct {
 	user, info string // of a member
 
 	ready bool               // it was told that it has succeeded
+	stale listed             // its member's previous listing, while it waits for that to change
 	last  *link.ChannelEvent // of a cache channel, until then
 }
 
@@ -75,9 +82,18 @@ func (s *Server) channelOf(sub *subscription) *channel {
 	return nil
 }
 
-// enter begins a subscription. It may be called from anywhere, as may leave and relay.
-func (s *Server) enter(sub *subscription) {
+// enter begins a subscription, which replaces the socket's old one for that channel unless that is nil. It may be
+// called from anywhere, as may leave and relay.
+func (s *Server) enter(sub, old *subscription) {
 	s.inTurn(sub.shard, func(h *hub.Hub) {
+		switch {
+		case old == nil:
+		case old.user == sub.user && s.channelOf(old) != nil: // it keeps the place, so nobody sees it leave
+			sub.ready = old.ready
+			s.remove(s.channelOf(old), old)
+		default:
+			s.drop(h, old, link.Cause_BYE)
+		}
 		all := s.shards[sub.shard].channels
 		if all[sub.channel] == nil {
 			all[sub.channel] = &channel{name: sub.channel, subs: map[*subscription]bool{}}
@@ -102,12 +118,30 @@ func (s *Server) askPlace(h *hub.Hub, sub *subscription) {
 			})
 		case r.Code == link.Code_OK:
 			sub.last, ch.waiting = r.Last, append(ch.waiting, sub)
+			s.awaitInfo(ch, sub)
 			ch.welcome()
 		default:
 			s.drop(h, sub, link.Cause_BYE)
 			sub.client.forget(sub)
 			sub.client.write(refusalOf(sub.channel, r))
 		}
+	})
+}
+
+// awaitInfo delays a member's success while the list has their previous info, because the core publishes changes in
+// batches. The wait is bounded, because another of their sockets may restore that info within the batch.
+func (s *Server) awaitInfo(ch *channel, sub *subscription) {
+	m, is := ch.members[sub.user]
+	if !is || sub.ready || sub.info == "" || m == listing(sub.user, sub.info) {
+		return
+	}
+	sub.stale = m
+	time.AfterFunc(infoTimeout, func() {
+		s.inTurn(sub.shard, func(*hub.Hub) {
+			if sub.stale = (listed{}); s.channelOf(sub) != nil {
+				ch.welcome()
+			}
+		})
 	})
 }
 
@@ -127,12 +161,17 @@ func (s *Server) drop(h *hub.Hub, sub *subscription, cause link.Cause) {
 	if ch == nil {
 		return
 	}
-	s.subscriptions.Dec()
-	if delete(ch.subs, sub); len(ch.subs) == 0 {
+	if s.remove(ch, sub); len(ch.subs) == 0 {
 		delete(s.shards[sub.shard].channels, ch.name)
 	}
-	ch.waiting = slices.DeleteFunc(ch.waiting, func(other *subscription) bool { return other == sub })
 	h.Notify(sub.shard, request.Unsubscribe(sub.caller(), sub.channel, cause))
+}
+
+// remove forgets a subscription without notifying the core.
+func (s *Server) remove(ch *channel, sub *subscription) {
+	s.subscriptions.Dec()
+	delete(ch.subs, sub)
+	ch.waiting = slices.DeleteFunc(ch.waiting, func(other *subscription) bool { return other == sub })
 }
 
 // relay gives a client's event to the core, which gives it to the edges.
@@ -216,12 +255,20 @@ func (ch *channel) change(c *link.RoomChange) {
 	}
 	var frames []byte
 	for _, o := range slices.Concat(c.Enter, c.Update) {
-		_, was := gone[o.User]
-		if _, is := ch.members[o.User]; !was && !is {
+		before, known := ch.members[o.User]
+		if !known {
+			before, known = gone[o.User]
+		}
+		now := listing(o.User, o.Info)
+		if known && before != now {
+			// The protocol has no event for new info, and many clients would list a member twice who is added twice.
+			frames = append(frames, ch.removedFrame(o.User)...)
+		}
+		if before != now {
 			frames = append(frames, frame("pusher_internal:member_added", ch.name,
 				object{"user_id": o.User, "user_info": infoOf(o.Info)})...)
 		}
-		ch.members[o.User] = listed{within(text(o.User)), within(string(infoOf(o.Info)))}
+		ch.members[o.User] = now
 		delete(gone, o.User)
 	}
 	for _, o := range c.Leave {
@@ -231,11 +278,15 @@ func (ch *channel) change(c *link.RoomChange) {
 		}
 	}
 	for _, user := range slices.Sorted(maps.Keys(gone)) {
-		frames = append(frames, frame("pusher_internal:member_removed", ch.name, object{"user_id": user})...)
+		frames = append(frames, ch.removedFrame(user)...)
 	}
 	if frames != nil {
 		ch.tell(frames, "")
 	}
+}
+
+func (ch *channel) removedFrame(user string) []byte {
+	return frame("pusher_internal:member_removed", ch.name, object{"user_id": user})
 }
 
 func infoOf(info string) json.RawMessage { return json.RawMessage(cmp.Or(info, "null")) }
@@ -243,7 +294,7 @@ func infoOf(info string) json.RawMessage { return json.RawMessage(cmp.Or(info, "
 // welcome tells those who wait, and need not any more, that they have succeeded.
 func (ch *channel) welcome() {
 	ch.waiting = slices.DeleteFunc(ch.waiting, func(sub *subscription) bool {
-		if _, is := ch.members[sub.user]; sub.user != "" && !is {
+		if m, is := ch.members[sub.user]; sub.user != "" && (!is || m == sub.stale) {
 			return false
 		}
 		sub.client.write(ch.succeeded())

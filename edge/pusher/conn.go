@@ -160,11 +160,8 @@ func (c *client) subscribe(r params) {
 	case old == nil && len(c.subs) >= c.mostChannels(r.Channel):
 		c.write(overLimit(r.Channel, fmt.Sprintf("a socket can subscribe to at most %d channels", maxSubscribed)))
 	default:
-		if old != nil {
-			c.server.leave(old, link.Cause_BYE)
-		}
 		c.subs[r.Channel] = sub
-		c.server.enter(sub)
+		c.server.enter(sub, old)
 	}
 }
 
@@ -199,8 +196,8 @@ func (c *client) authorize(r params) (sub *subscription, refused []byte) {
 		return nil, refusalFrame(r.Channel, "AuthError", http.StatusUnauthorized,
 			"auth is not a valid signature of this socket_id, channel and channel_data")
 	case isPresence(r.Channel):
-		if sub.user, sub.info, fault = c.server.member(r.ChannelData); fault != nil {
-			return nil, refusalFrame(r.Channel, "BadRequest", http.StatusBadRequest, fault.In("channel_data").Message)
+		if sub.user, sub.info, fault = c.member(r.ChannelData); fault != nil {
+			return nil, refusalFrame(r.Channel, "BadRequest", http.StatusBadRequest, fault.Message)
 		}
 	}
 	return sub, nil
@@ -218,17 +215,25 @@ func (id *userID) UnmarshalJSON(b []byte) error {
 	return json.Unmarshal(b, (*string)(id))
 }
 
-// member reads channel_data.
-func (s *Server) member(data string) (user, info string, _ *request.Fault) {
+// member returns the member that channel_data describes or, if that is empty, the signed-in user.
+func (c *client) member(channelData string) (user, info string, _ *request.Fault) {
 	var m struct {
 		ID   userID          `json:"user_id"`
 		Info json.RawMessage `json:"user_info"`
 	}
-	var short bytes.Buffer
-	if json.Unmarshal([]byte(data), &m) != nil || m.Info != nil && json.Compact(&short, m.Info) != nil {
-		return "", "", request.Bad("must be a JSON object with user_id")
+	field := "channel_data"
+	switch {
+	case channelData == "" && c.user != nil:
+		field, m.ID, m.Info = "user_data", userID(c.user.id), c.user.info
+	case channelData == "":
+		return "", "", request.Bad("channel_data: is required unless the socket has signed in")
+	case json.Unmarshal([]byte(channelData), &m) != nil:
+		return "", "", request.Bad("channel_data: must be a JSON object with user_id")
 	}
-	return string(m.ID), short.String(), request.Member(s.caller(string(m.ID)), short.String())
+	var compact bytes.Buffer
+	_ = json.Compact(&compact, m.Info) // fails only if there is no user_info
+	user, info = string(m.ID), compact.String()
+	return user, info, request.Member(c.server.caller(user), info, c.server.cfg.MaxUserInfo).In(field)
 }
 
 func (c *client) unsubscribe(r params) {
@@ -256,7 +261,7 @@ func (c *client) send(m message) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch sub, fault := c.subs[m.Channel], request.Event(m.Event, len(m.Data)); {
+	switch sub, fault := c.subs[m.Channel], request.Event(m.Event, len(m.Data), c.server.cfg.MaxEvent); {
 	case !c.server.cfg.ClientEvents:
 		c.complain(0, "client events are disabled; set --pusher-client-events")
 	case sub == nil || !isPrivate(m.Channel) && !isPresence(m.Channel) || isEncrypted(m.Channel):

@@ -30,6 +30,8 @@ type Config struct {
 	Credentials
 	Edge         *edge.Edge
 	ClientEvents bool             // subscribers may send events
+	MaxEvent     int              // bytes of an event's data
+	MaxUserInfo  int              // bytes of a member's user_info
 	Upgraded     func() bool      // all nodes know channels
 	Now          func() time.Time // that signed times are held against
 	Actions      *actions.Log     // is told of sessions that are ended

@@ -13,8 +13,9 @@ import (
 // user is who a socket has signed in as.
 type user struct {
 	id        string
-	data      string // user_data, as it was signed
-	connected bool   // its session has begun
+	data      string          // user_data, as it was signed
+	info      json.RawMessage // its user_info; may be nil
+	connected bool            // its session has begun
 	watched   map[string]seen
 	unnamed   map[string]bool // those of the watchlist of whom the answer to connect has said nothing so far
 }
@@ -29,6 +30,7 @@ type seen struct {
 func (c *client) signIn(r params) {
 	var data struct {
 		ID        userID
+		Info      json.RawMessage `json:"user_info"`
 		Watchlist []userID
 	}
 	switch {
@@ -38,19 +40,21 @@ func (c *client) signIn(r params) {
 		c.complain(codeUnauthorized, "user_data.id: "+wire.WantUser)
 	default:
 		claims := &auth.Claims{App: app, User: string(data.ID), Watch: c.watchlist(data.Watchlist)}
-		if c.become(claims, r.UserData) {
+		if c.become(claims, r.UserData, data.Info) {
 			c.server.cfg.Edge.Connect(c.out, claims, &wire.Connect{DeviceId: c.id, Client: "pusher"})
 		}
 	}
 }
 
 // become gives the socket its user, and reports whether it had none.
-func (c *client) become(claims *auth.Claims, data string) bool {
+func (c *client) become(claims *auth.Claims, data string, info json.RawMessage) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case c.user == nil:
-		c.user = &user{id: claims.User, data: data, watched: map[string]seen{}, unnamed: map[string]bool{}}
+		c.user = &user{
+			id: claims.User, data: data, info: info, watched: map[string]seen{}, unnamed: map[string]bool{},
+		}
 		for _, id := range claims.Watch {
 			c.user.unnamed[id] = true
 		}

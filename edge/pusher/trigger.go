@@ -27,7 +27,7 @@ type event struct {
 }
 
 // check says what is wrong with an event, and completes it.
-func (e *event) check() (err error) {
+func (e *event) check(maxData int) (err error) {
 	if e.Channel != "" {
 		e.Channels = append(e.Channels, e.Channel)
 	}
@@ -48,7 +48,7 @@ func (e *event) check() (err error) {
 			err = cmp.Or(refused(request.Channel(name)), err)
 		}
 	}
-	return cmp.Or(refused(request.Event(e.Name, len(*data))), err)
+	return cmp.Or(refused(request.Event(e.Name, len(*data), maxData)), err)
 }
 
 // publish gives an event to one channel, and returns what the application wants to know of that.
@@ -69,7 +69,7 @@ func (s *Server) trigger(ctx context.Context, c call) (object, error) {
 	if err := json.Unmarshal(c.body, &e); err != nil {
 		return nil, bad("the body is not a valid event: %v", err)
 	}
-	if err := e.check(); err != nil {
+	if err := e.check(s.cfg.MaxEvent); err != nil {
 		return nil, err
 	}
 	var all errgroup.Group
@@ -103,7 +103,7 @@ func (s *Server) triggerBatch(ctx context.Context, c call) (_ object, err error)
 		if body.Batch[i].Channels != nil {
 			return nil, bad("batch: each event must use channel, not channels")
 		}
-		if err := body.Batch[i].check(); err != nil {
+		if err := body.Batch[i].check(s.cfg.MaxEvent); err != nil {
 			return nil, err
 		}
 	}

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -11,10 +12,7 @@ import (
 // Channels are what Pusher's protocol has beside users. Muster's own has no commands for them, so they have no lines in
 // Table. The User of a caller is the member that a socket is, or the socket itself; its Session is the socket.
 
-const (
-	maxEventName = 200
-	maxEventData = 10 << 10
-)
+const maxEventName = 200
 
 var channelName = regexp.MustCompile(`^[A-Za-z0-9_\-=@,.;]{1,200}$`)
 
@@ -27,22 +25,23 @@ func Channel(name string) *Fault {
 }
 
 // Event says what is wrong with an event of a channel, whether a client or the application sends it.
-func Event(name string, size int) *Fault {
+func Event(name string, size, maxSize int) *Fault {
 	switch {
 	case name == "" || len(name) > maxEventName:
 		return Bad("name: must be 1 to %d bytes", maxEventName)
 	case strings.HasPrefix(name, "pusher:") || strings.HasPrefix(name, "pusher_internal:"):
 		return Bad("name: the prefixes pusher: and pusher_internal: are reserved")
-	case size > maxEventData:
-		return &Fault{Code: wire.CodeTooLarge, Message: "data: must be at most 10 KiB"}
+	case size > maxSize:
+		why := fmt.Sprintf("data: must be at most %d bytes (pusher-max-event-bytes)", maxSize)
+		return &Fault{Code: wire.CodeTooLarge, Message: why}
 	}
 	return nil
 }
 
 // Member says why the caller cannot be a member of a presence channel with this info.
-func Member(from Caller, info string) *Fault {
-	if len(info) > wire.MaxInfo {
-		return Bad("user_info: must be at most 1 KiB")
+func Member(from Caller, info string, maxInfo int) *Fault {
+	if len(info) > maxInfo {
+		return Bad("user_info: must be at most %d bytes (pusher-max-user-info-bytes)", maxInfo)
 	}
 	return User(from.User, from.AnyUser).In("user_id")
 }

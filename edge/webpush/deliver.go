@@ -10,12 +10,12 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"sync"
 	"time"
 
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/hooks"
+	"muster/edge/pushqueue"
 )
 
 const (
@@ -23,34 +23,15 @@ const (
 	timeout   = 10 * time.Second
 	maxAnswer = 16 << 10 // bytes of its headers, and of its body
 
-	late     = time.Minute      // after its time a push still goes, now or never
-	patience = 10 * time.Minute // for which a push is tried, …
-	fewTries = 4                // … or so often, while the service takes others
+	late = time.Minute // how long after its expiry a push is still sent, with a TTL of 0
 )
 
-// take sends what a batch of events has for this service: to all browsers at once, to each in order.
-func (l *lane) take(ctx context.Context, events []*link.Event) bool {
-	queues := map[string][]*push{}
-	for _, e := range events {
-		for _, p := range l.pushesOf(e) {
-			queues[p.to.Endpoint] = append(queues[p.to.Endpoint], p)
-		}
-	}
-	if len(queues) == 0 {
-		return false
-	}
-	key := l.key(ctx)
-	var all sync.WaitGroup
-	for _, queue := range queues {
-		all.Go(func() { l.sendAll(ctx, key, queue) })
-	}
-	all.Wait()
-	return true
-}
+// errThrottled is the answer 429, which push services apply to a single subscription.
+var errThrottled = errors.New("the push service is throttling a subscription (HTTP 429)")
 
 // pushesOf finds the subscriptions with this service in an event. There are none in push.cancel: browsers punish a push
 // that shows nothing.
-func (l *lane) pushesOf(e *link.Event) (pushes []*push) {
+func (l *lane) pushesOf(e *link.Event) (pushes []pushqueue.Push) {
 	var event wire.PushEvent
 	if e.Type != wire.EventPushRequest || json.Unmarshal([]byte(e.Json), &event) != nil {
 		return nil
@@ -64,7 +45,11 @@ func (l *lane) pushesOf(e *link.Event) (pushes []*push) {
 			continue
 		}
 		if to, err := l.cfg.Services.parse(d.Token); err == nil && to.service == l.name {
-			pushes = append(pushes, &push{&event, to, fmt.Sprint(e.Seq, to.Endpoint), e.App, e.User, expires})
+			p := &push{&event, to, e.App, e.User, expires}
+			pushes = append(pushes, pushqueue.Push{
+				Address: to.Endpoint,
+				Send:    func(ctx context.Context) (bool, time.Duration) { return l.send(ctx, p) },
+			})
 		}
 	}
 	return pushes
@@ -83,55 +68,49 @@ func (l *lane) key(ctx context.Context) string {
 	return ""
 }
 
-func (l *lane) sendAll(ctx context.Context, key string, queue []*push) {
-	var last outcome
-	for _, p := range queue {
-		switch {
-		case p.to.Key != key: // it would be refused; the page subscribes again
-			last = otherKey
-		case last != gone && last != failed:
-			last = l.send(ctx, p)
-		}
-		if ctx.Err() != nil {
-			return // the next leader sends it
-		}
-		l.pushes.WithLabelValues(l.name, string(last)).Inc()
-	}
-}
-
-// send tries a push until there is an answer about it. Meanwhile the shard's next batch waits, so one subscription that
-// fails for good must not be tried for long.
-func (l *lane) send(ctx context.Context, p *push) outcome {
-	var failing time.Time // since when
-	var taken uint64      // by the service until then
-	for tries := 0; ctx.Err() == nil; {
-		if l.cfg.Now().Sub(p.expires) > late {
-			return expired
-		}
+// send makes one attempt, and counts the outcome unless the push should be retried. It blocks while the whole service
+// is paused.
+func (l *lane) send(ctx context.Context, p *push) (retry bool, after time.Duration) {
+	key := l.key(ctx)
+	for ctx.Err() == nil {
 		var result outcome
-		wait, err := l.gate.Pass(ctx, p.id, func() (wait time.Duration, err error) {
-			result, wait, err = l.try(ctx, p, false)
-			return wait, err
-		})
+		var err error
+		switch {
+		case p.to.Key != key: // the service would reject it; the page subscribes again
+			result = otherKey
+		case l.cfg.Now().Sub(p.expires) > late:
+			result = expired
+		default:
+			result, after, err = l.tryThroughGate(ctx, p)
+		}
 		if err == nil {
-			return result
+			l.count(result)
+			return false, 0
 		}
 		if !hooks.Held(err) {
-			if tries++; tries == 1 {
-				failing, taken = time.Now(), l.taken.Load()
-			}
 			l.warn(ctx, "web push: delivery failed", "error", err)
-			if time.Since(failing) >= patience || tries >= fewTries && l.taken.Load() > taken {
-				break
-			}
-			wait = max(wait, hooks.BackOff(tries))
+			break
 		}
-		sleep(ctx, min(wait, p.expires.Sub(l.cfg.Now())+late+time.Second))
+		sleep(ctx, min(after, p.expires.Sub(l.cfg.Now())+late+time.Second))
 	}
-	return failed
+	return true, after
 }
 
-// try makes a request. An error is worth another try, and is what the gate judges the service by.
+// tryThroughGate is try, unless the service is paused. A throttled subscription's Retry-After does not pause the
+// service, but failures of many subscriptions in a row do.
+func (l *lane) tryThroughGate(ctx context.Context, p *push) (result outcome, after time.Duration, err error) {
+	pause, err := l.gate.Pass(ctx, p.to.Endpoint, func() (_ time.Duration, err error) {
+		if result, after, err = l.try(ctx, p, false); errors.Is(err, errThrottled) {
+			return 0, err
+		}
+		return after, err
+	})
+	return result, max(after, pause), err
+}
+
+func (l *lane) count(o outcome) { l.pushes.WithLabelValues(l.name, string(o)).Inc() }
+
+// try makes a request. It returns an error if the push should be retried.
 func (l *lane) try(ctx context.Context, p *push, short bool) (_ outcome, retryAfter time.Duration, err error) {
 	r, err := l.request(ctx, p, short)
 	if err != nil {
@@ -151,14 +130,16 @@ func (l *lane) try(ctx context.Context, p *push, short bool) (_ outcome, retryAf
 	l.requests.WithLabelValues(l.name, strconv.Itoa(resp.StatusCode)).Inc()
 	switch status := resp.StatusCode; {
 	case status/100 == 2:
-		l.taken.Add(1)
 		return sent, 0, nil
 	case status == http.StatusNotFound || status == http.StatusGone:
 		l.cfg.Drop(p.app, p.user, p.to.token)
 		return gone, 0, nil
 	case status == http.StatusRequestEntityTooLarge && !short:
 		return l.try(ctx, p, true)
-	case status == http.StatusTooManyRequests || status == http.StatusRequestTimeout || status >= 500:
+	case status == http.StatusTooManyRequests:
+		retryAfter, _ = hooks.Refusal(resp, l.cfg.Now())
+		return "", retryAfter, errThrottled
+	case status == http.StatusRequestTimeout || status >= 500:
 		retryAfter, err = hooks.Refusal(resp, l.cfg.Now())
 		return "", retryAfter, err
 	}

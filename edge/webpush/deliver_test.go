@@ -2,12 +2,13 @@ package webpush
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"testing"
 	"time"
 
+	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/edge/webpush/pushtest"
 )
 
 func TestOnly404And410EndASubscription(t *testing.T) {
@@ -36,7 +37,7 @@ func TestOnly404And410EndASubscription(t *testing.T) {
 }
 
 func TestRetryAfterHoldsOneServiceInAllShards(t *testing.T) {
-	for _, status := range []int{429, 503} {
+	for _, status := range []int{500, 503} {
 		inBubble(t, func(r *rig) {
 			a, b, firefox := r.subscribe(r.google), r.subscribe(r.google), r.subscribe(r.mozilla)
 			refuse(r.google, status, "3600")
@@ -48,7 +49,7 @@ func TestRetryAfterHoldsOneServiceInAllShards(t *testing.T) {
 			rest(time.Hour - 4*time.Second)
 			r.got(a)
 			r.got(b)
-			if lag := r.lanes[0].feed.Lag(); lag != 3599 {
+			if lag := r.lanes[0].feed.Lag(); lag != 3597 { // of the third push, which is the first that was not tried
 				r.t.Errorf("lag %v", lag)
 			}
 			rest(3 * time.Second)
@@ -73,21 +74,89 @@ func TestAnOutageOfMinutesLosesNothing(t *testing.T) {
 	})
 }
 
-func TestOneFailingSubscriptionHoldsUpOthersForSeconds(t *testing.T) {
-	inBubble(t, func(r *rig) {
-		bad, good := r.subscribe(r.google), r.subscribe(r.google)
-		r.google.Refuse(func(req *http.Request) (int, string) {
-			if req.URL.String() == bad.Endpoint {
-				return 500, ""
+func TestFailingSubscriptionDelaysNoOther(t *testing.T) {
+	for _, status := range []int{429, 500} {
+		inBubble(t, func(r *rig) {
+			bad, good := r.subscribe(r.google), r.subscribe(r.google)
+			asked := r.refuseOnly(bad, status, "")
+			r.push(0, wire.PushEvent{Offset: 1}, bad)
+			r.push(0, wire.PushEvent{Offset: 2}, good)
+			r.push(1, wire.PushEvent{Offset: 3}, good)
+			r.got(good, 2, 3)
+			rest(12 * time.Minute)
+			if r.counted(failed, 1); asked.Load() > 30 {
+				r.t.Errorf("%d requests in ten minutes", asked.Load())
 			}
-			return 0, ""
 		})
-		r.push(0, wire.PushEvent{Offset: 1}, bad)
-		r.push(0, wire.PushEvent{Offset: 2}, good)
-		r.push(1, wire.PushEvent{Offset: 3}, good)
-		rest(21 * time.Second)
-		r.got(good, 3, 2)
-		r.counted(failed, 1)
+	}
+}
+
+func TestThrottledSubscriptionWaitsAlone(t *testing.T) {
+	inBubble(t, func(r *rig) {
+		throttled, other := r.subscribe(r.google), r.subscribe(r.google)
+		asked := r.refuseOnly(throttled, 429, "3600")
+		r.push(0, wire.PushEvent{Offset: 1}, throttled, other)
+		r.push(0, wire.PushEvent{Offset: 2}, throttled, other)
+		r.push(1, wire.PushEvent{Offset: 3}, other)
+		r.got(other, 1, 2, 3)
+		rest(time.Hour - 4*time.Second)
+		if lag := r.lanes[0].feed.Lag(); asked.Load() != 1 || lag != 0 {
+			r.t.Errorf("%d requests before Retry-After ended; lag %v", asked.Load(), lag)
+		}
+		r.google.Refuse(nil)
+		rest(2 * time.Second)
+		r.got(throttled, 1, 2)
+	})
+}
+
+func TestThrottlingOfAllSubscriptionsPausesTheService(t *testing.T) {
+	inBubble(t, func(r *rig) {
+		var browsers []*pushtest.Browser
+		for range 3 * parallel {
+			browsers = append(browsers, r.subscribe(r.google))
+		}
+		asked := refuse(r.google, 429, "")
+		r.push(0, wire.PushEvent{Offset: 1}, browsers...)
+		if rest(time.Minute); asked.Load() >= 3*parallel {
+			r.t.Errorf("%d requests in a minute", asked.Load())
+		}
+		r.google.Refuse(nil)
+		rest(2 * time.Minute)
+		r.counted(sent, 3*parallel)
+	})
+}
+
+func TestNextLeaderResumesWaitingPushes(t *testing.T) {
+	inBubble(t, func(r *rig) {
+		throttled, other := r.subscribe(r.google), r.subscribe(r.google)
+		r.refuseOnly(throttled, 429, "600")
+		for offset := range uint64(3) {
+			r.push(0, wire.PushEvent{Offset: offset + 1}, throttled, other)
+		}
+		r.mu.Lock()
+		r.events[0][1] = &link.Event{Seq: 2, Type: "erased"}
+		r.mu.Unlock()
+		r.google.Refuse(nil)
+		for range 2 { // the second new leader finds nothing left
+			r.lead(time.Hour)
+			rest(time.Second)
+			r.got(throttled, 1, 3)
+			r.got(other, 1, 2, 3)
+		}
+	})
+}
+
+func TestThrottledSubscriptionKeepsItsNewestPushes(t *testing.T) {
+	inBubble(t, func(r *rig) {
+		b := r.subscribe(r.google)
+		r.refuseOnly(b, 429, "600")
+		for offset := range uint64(20) {
+			r.push(0, wire.PushEvent{Offset: offset + 1}, b)
+		}
+		r.google.Refuse(nil)
+		rest(10 * time.Minute)
+		r.got(b, 1, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20)
+		r.counted(failed, 4)
 	})
 }
 

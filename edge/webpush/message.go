@@ -26,7 +26,6 @@ const (
 type push struct {
 	*wire.PushEvent
 	to        *subscription
-	id        string
 	app, user string
 	expires   time.Time
 }
@@ -38,11 +37,12 @@ func (p *push) topic() string {
 	return base64.RawURLEncoding.EncodeToString(h.Sum(nil)[:24])
 }
 
+// urgency is high for chat messages, because a phone that is saving power delays all other pushes.
 func (p *push) urgency() string {
-	switch p.Class {
-	case "critical":
+	switch {
+	case p.Room != "" || p.Class == "critical":
 		return "high"
-	case "presence":
+	case p.Class == "presence":
 		return "low"
 	}
 	return "normal"

@@ -22,7 +22,7 @@ func TestAPushArrivesDeclarativeAndSigned(t *testing.T) {
 			`"navigate":"https://app.example/#room=team%3Aa%20b","tag":"muster:team:a b",` +
 			`"data":{"room":"team:a b","offset":44,"from":"ann","mention":true,"unread":3}},"app_badge":7}`
 		m := chrome.Messages()[0]
-		if string(m.Payload) != want || m.Subject != subject || m.Urgency != "normal" || m.TTL != 24*time.Hour {
+		if string(m.Payload) != want || m.Subject != subject || m.Urgency != "high" || m.TTL != 24*time.Hour {
 			r.t.Fatalf("%s\n%+v", m.Payload, m)
 		}
 		r.counted(sent, 1)

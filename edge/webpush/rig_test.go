@@ -22,7 +22,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/hooks"
+	"muster/edge/pushqueue"
 	"muster/edge/webpush/pushtest"
 )
 
@@ -39,6 +39,7 @@ type rig struct {
 	mu      sync.Mutex
 	events  [2][]*link.Event
 	cursors map[cursor]uint64
+	waiting map[cursor][]byte
 	writes  int
 	dropped []string
 }
@@ -51,7 +52,7 @@ type cursor struct {
 // inBubble runs a story in virtual time. No request of it may be wrong.
 func inBubble(t *testing.T, story func(r *rig)) {
 	synctest.Test(t, func(t *testing.T) {
-		r := &rig{t: t, cursors: map[cursor]uint64{}}
+		r := &rig{t: t, cursors: map[cursor]uint64{}, waiting: map[cursor][]byte{}}
 		r.google, r.mozilla = pushtest.New("fcm.googleapis.com"), pushtest.New("updates.push.services.mozilla.com")
 		r.key, _ = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 		r.lead(24 * time.Hour)
@@ -71,7 +72,7 @@ func (r *rig) lead(ttl time.Duration) {
 	services, _ := NewServices(nil)
 	r.Sender = New(Config{
 		Subject: subject, Services: services, TTL: ttl, Now: time.Now, Log: slog.New(slog.DiscardHandler),
-		Events: func(service string) hooks.Source { return source{r, service} },
+		Events: func(service string) pushqueue.Store { return source{r, service} },
 		Key: func(context.Context) (*ecdsa.PrivateKey, error) {
 			if r.noKey.Load() {
 				return nil, errors.New("no leader")
@@ -149,6 +150,19 @@ func refuse(s *pushtest.Service, status int, retryAfter string) *atomic.Int64 {
 	return &asked
 }
 
+// refuseOnly has Google's service answer so for one browser, and counts those requests.
+func (r *rig) refuseOnly(b *pushtest.Browser, status int, retryAfter string) *atomic.Int64 {
+	var asked atomic.Int64
+	r.google.Refuse(func(req *http.Request) (int, string) {
+		if req.URL.String() != b.Endpoint {
+			return 0, ""
+		}
+		asked.Add(1)
+		return status, retryAfter
+	})
+	return &asked
+}
+
 // got wants a browser to have been sent these offsets.
 func (r *rig) got(b *pushtest.Browser, want ...uint64) {
 	r.t.Helper()
@@ -190,7 +204,7 @@ func (s source) ReadEvents(shard uint32, after uint64, limit int) ([]*link.Event
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	events := s.events[shard][after:]
-	return events[:min(len(events), limit)], 0, nil
+	return slices.Clone(events[:min(len(events), limit)]), 0, nil
 }
 
 func (s source) HookCursor(shard uint32) (uint64, error) {
@@ -203,6 +217,20 @@ func (s source) SetHookCursor(shard uint32, seq uint64, _ []*link.Event) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cursors[cursor{s.service, shard}] = seq
+	s.writes++
+	return nil
+}
+
+func (s source) Waiting(shard uint32) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.waiting[cursor{s.service, shard}], nil
+}
+
+func (s source) SetWaiting(shard uint32, value []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.waiting[cursor{s.service, shard}] = value
 	s.writes++
 	return nil
 }

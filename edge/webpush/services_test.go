@@ -1,6 +1,7 @@
 package webpush
 
 import (
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -68,6 +69,20 @@ func TestSettings(t *testing.T) {
 	} {
 		if err := CheckSubject(subject); (err == nil) != good {
 			t.Errorf("%q: %v", subject, err)
+		}
+	}
+}
+
+func TestLocalSubjectIsLogged(t *testing.T) {
+	for subject, local := range map[string]bool{
+		"mailto:ops@localhost": true, "mailto:ops@LocalHost.": true, "mailto:ops@mac.local": true,
+		"https://localhost:8443": true, "https://app.localhost": true, "https://127.0.0.1": true, "https://[::1]": true,
+		"mailto:localhost@app.example": false, "https://localhost.example/local": false,
+	} {
+		var log strings.Builder
+		New(Config{Subject: subject, Log: slog.New(slog.NewTextHandler(&log, nil))})
+		if strings.Contains(log.String(), "Apple will reject") != local {
+			t.Errorf("%s: the log has %q", subject, log.String())
 		}
 	}
 }

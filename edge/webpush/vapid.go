@@ -5,6 +5,7 @@ import (
 	"crypto/ecdsa"
 	"encoding/base64"
 	"fmt"
+	"net/netip"
 	"net/url"
 	"strings"
 	"sync"
@@ -31,6 +32,17 @@ func CheckSubject(subject string) error {
 		}
 	}
 	return fmt.Errorf("%q is not a contact such as mailto:ops@app.example or https://app.example", subject)
+}
+
+// isLocalSubject reports whether a valid subject's host exists only on a local network.
+func isLocalSubject(subject string) bool {
+	u, _ := url.Parse(subject)
+	_, domain, _ := strings.Cut(u.Opaque, "@")
+	host := strings.TrimSuffix(strings.ToLower(u.Hostname()+domain), ".")
+	if address, err := netip.ParseAddr(strings.Trim(host, "[]")); err == nil {
+		return !public(address)
+	}
+	return !strings.Contains(host, ".") || strings.HasSuffix(host, ".localhost") || strings.HasSuffix(host, ".local")
 }
 
 // vapid says to push services who sends. Safe for concurrent use.

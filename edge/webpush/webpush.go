@@ -6,12 +6,12 @@ import (
 	"crypto/x509"
 	"log/slog"
 	"net/http"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
 
 	"muster/edge/hooks"
+	"muster/edge/pushqueue"
 )
 
 // Config is what a sender is made with. All but Roots must be set.
@@ -21,8 +21,8 @@ type Config struct {
 	Roots    *x509.CertPool // for the services that the operator has named; nil: those of the system
 	TTL      time.Duration  // how long a push is of use, at most
 
-	// Events are the events, with the cursor of a service.
-	Events func(service string) hooks.Source
+	// Events are the events, with the cursor and the waiting pushes of a service.
+	Events func(service string) pushqueue.Store
 	// Key asks for the cluster's VAPID key.
 	Key func(context.Context) (*ecdsa.PrivateKey, error)
 	// Drop takes a token from a user who still has it.
@@ -47,17 +47,22 @@ type lane struct {
 	feed   *hooks.Feed
 	gate   *hooks.Gate
 	client *http.Client
-	taken  atomic.Uint64  // pushes that the service took
 	seldom rate.Sometimes // for the log
 }
 
 // New makes a sender. It sends nothing before a shard is opened.
 func New(cfg Config) *Sender {
 	s := &Sender{cfg: cfg, vapid: vapid{subject: cfg.Subject, fetch: cfg.Key}, metrics: newMetrics()}
+	if isLocalSubject(cfg.Subject) {
+		cfg.Log.Warn("webpush-subject has no public domain, so Apple will reject all pushes to Safari and iOS; "+
+			"use a contact such as mailto:ops@app.example", "subject", cfg.Subject)
+	}
 	for _, to := range cfg.Services.all {
 		l := &lane{Sender: s, name: to.name, gate: hooks.NewGate(parallel), client: to.client(cfg.Roots)}
 		l.seldom.Interval = time.Minute
-		l.feed = hooks.NewFeed(cfg.Events(l.name), cfg.Log, l.take)
+		l.feed = pushqueue.NewFeed(pushqueue.Config{
+			Store: cfg.Events(l.name), Pushes: l.pushesOf, Abandoned: func() { l.count(failed) }, Log: cfg.Log,
+		})
 		for _, o := range outcomes {
 			s.pushes.WithLabelValues(l.name, string(o))
 		}

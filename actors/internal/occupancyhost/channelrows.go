@@ -84,8 +84,10 @@ func (r *room) diffChannel(now time.Time) (next channel, puts []core.Put, webhoo
 	}
 	joined, left := r.state.MembershipChanges()
 	for _, o := range joined {
-		change(core.Put{Row: core.Row{Kind: memberKind, ID: o.User}, Value: &link.Occupant{Info: o.Info}},
-			webhook{Name: "member_added", User: o.User})
+		change(putMember(o), webhook{Name: "member_added", User: o.User})
+	}
+	for _, o := range r.state.InfoChanges() {
+		puts = append(puts, putMember(o))
 	}
 	for _, user := range left {
 		change(core.Put{Row: core.Row{Kind: memberKind, ID: user}}, webhook{Name: "member_removed", User: user})
@@ -98,6 +100,10 @@ func (r *room) diffChannel(now time.Time) (next channel, puts []core.Put, webhoo
 		next.cachedUntil, puts = time.Time{}, append(puts, core.Put{Row: cacheRow})
 	}
 	return next, puts, webhooks
+}
+
+func putMember(o occupancy.Occupant) core.Put {
+	return core.Put{Row: core.Row{Kind: memberKind, ID: o.User}, Value: &link.Occupant{Info: o.Info}}
 }
 
 // restoreChannels activates the channels that have rows. Their members get the grace period for a dead node, because

@@ -23,6 +23,7 @@ import (
 type Config struct {
 	Room     occupancy.Config
 	Channels bool          // enables channels
+	UserInfo int           // bytes of a channel member's info; 0 selects the default
 	Webhooks []string      // the Pusher webhook events to store, such as member_added
 	Active   *atomic.Int64 // the gauge that counts active rooms
 }
@@ -109,7 +110,8 @@ func (h *Host) activate(k core.Key, now time.Time) *room {
 func (h *Host) roomConfig(k core.Key) occupancy.Config {
 	cfg := h.cfg.Room
 	if link.IsChannel(k.User) {
-		cfg.Channel, cfg.Occupants, cfg.Places = true, link.MaxChannelMembers, 200_000
+		cfg.Channel, cfg.Places = true, 200_000
+		cfg.Info, cfg.Occupants = h.cfg.UserInfo, link.ChannelMembers(h.cfg.UserInfo)
 	} else {
 		cfg.Grows = wire.ValidRoom(k.User) // a persistent room may have any size
 	}

@@ -106,9 +106,9 @@ func (c *Client) Counts(ctx context.Context) (CountsReply, error) {
 // Events calls GET /v1/events. List or stream events. Returns the events after a cursor. These are the same
 // events that webhooks deliver. Reading does not consume them, so any number of readers can each keep their
 // own cursor. Send Accept: text/event-stream to receive events as they happen, as server-sent events. In a
-// stream, the id of the last event of each batch is the cursor. The cursor is also sent on its own at the
-// start and after a period without events. Resume with the Last-Event-ID header. An event named missed has the
-// same meaning as the missed field.
+// stream, the id of the last event of each batch is the cursor. So is the id of an event named cursor, which
+// has no other content and is sent at the start and after a period without events. Resume with the
+// Last-Event-ID header. An event named missed has the same meaning as the missed field.
 func (c *Client) Events(ctx context.Context, r EventsRequest) (EventsReply, error) {
 	return ask[EventsReply](ctx, c, call{
 		method: "GET", path: "/v1/events",
@@ -1503,7 +1503,7 @@ type DeviceRequest struct {
 
 // DisconnectRequest holds the parameters of Disconnect.
 type DisconnectRequest struct {
-	// The WebSocket close code. The client reconnects if it is below 4500.
+	// The WebSocket close code. The client reconnects if it is below 4500. The default is 4505.
 	Code int64 `json:"code,omitzero"`
 	// End only the sessions of this device, including all of its tabs.
 	DeviceID string `json:"device_id,omitzero"`
@@ -2346,7 +2346,7 @@ type NotifyWhenRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// If true, cancel the request instead.
 	End bool `json:"end,omitzero"`
-	// The state to wait for. One of online.
+	// The state to wait for. The default is online. One of online.
 	State string `json:"state,omitzero"`
 	// How long to wait, in milliseconds. At least 10,000; defaults to 7 days.
 	TTLMs int64 `json:"ttl_ms,omitzero"`
@@ -2557,11 +2557,11 @@ type PublishReply struct {
 // PublishRequest holds the parameters of Publish.
 type PublishRequest struct {
 	// When the entry leaves the outbox: each_device waits until all registered devices have acknowledged it, and
-	// any_device waits only for the first. One of each_device, any_device.
+	// any_device waits only for the first. The default is each_device. One of each_device, any_device.
 	AckMode string `json:"ack_mode,omitzero"`
 	// The entry's content: any JSON value of at most 16 KiB and 26 levels of nesting.
 	Body any `json:"body"`
-	// The entry's class. One of critical, normal, presence.
+	// The entry's class. The default is normal. One of critical, normal, presence.
 	Class string `json:"class,omitzero"`
 	// An idempotency key: a UUIDv7 or ULID. Repeating it within 24 hours does not create a second entry for any
 	// recipient who already has one.
@@ -3387,7 +3387,7 @@ type SetClaimRequest struct {
 	// The claim's priority. Defaults to the priority of its source.
 	Priority *int64 `json:"priority,omitzero"`
 	// Where the status comes from. It determines the default priority: manual 90, call 70, api 60, calendar 50,
-	// game 30. One of manual, calendar, call, game, api.
+	// game 30. The default is api. One of manual, calendar, call, game, api.
 	Source string `json:"source,omitzero"`
 	// The state to show. If absent, the claim does not affect the state. One of online, away, dnd, idle, xa,
 	// unavailable, busy, chat.

@@ -2145,8 +2145,11 @@ var Push = class {
 	}
 	listen(signal) {
 		if (!this.#options) return;
-		const tapped = ({ data }) => data?.muster && this.#owner.tapped(data.muster);
-		navigator.serviceWorker.addEventListener("message", tapped, { signal });
+		const receive = ({ data }) => {
+			if (data?.muster) this.#owner.tapped(data.muster);
+			else if (data?.musterPush === "changed") this.confirm();
+		};
+		navigator.serviceWorker.addEventListener("message", receive, { signal });
 		navigator.serviceWorker.startMessages();
 		signal.addEventListener("abort", () => clearTimeout(this.#timer), { once: true });
 		this.seen();
@@ -2190,21 +2193,36 @@ var Push = class {
 		});
 		if (user !== this.#owner.user()) return;
 		const { endpoint, keys } = subscription.toJSON();
+		const url = this.#url();
 		const token = JSON.stringify({
 			endpoint,
 			keys,
 			vapid,
-			url: this.#url()
+			url
 		});
 		await this.#session.call("device", {
 			provider: "webpush",
 			token
 		});
 		this.#store.setItem(SUBSCRIBER, user);
+		await this.#saveForWorker({
+			user,
+			device: this.#owner.device(),
+			vapid,
+			url
+		});
+	}
+	async #saveForWorker(details) {
+		const { scope } = await this.#registration();
+		try {
+			const cache = await caches.open("muster-push");
+			await (details ? cache.put(scope, new Response(JSON.stringify(details))) : cache.delete(scope));
+		} catch {}
 	}
 	async #end() {
 		await (await (await this.#registration()).pushManager.getSubscription())?.unsubscribe();
 		this.#store.removeItem(SUBSCRIBER);
+		await this.#saveForWorker();
 		await this.#closeShown();
 	}
 	async #closeShown() {
@@ -3711,6 +3729,7 @@ var Client = class {
 		const shared = new SafeStore(() => options.push && globalThis.localStorage, storagePrefix, (error) => this.error(error));
 		this.webPush = new Push(options.push, this.session, shared, {
 			user: () => shown.user,
+			device: () => this.device.id,
 			changed: (state) => this.emit("push", { state }),
 			tapped: (about) => this.emit("notification", about),
 			error: (error) => this.error(error)

@@ -1021,7 +1021,8 @@ interface PushOptions {
     url?: string;
     /**
      * A URL that returns the user's token as plain text, which the worker fetches with the browser's cookies. If set, the
-     * worker reports messages as delivered without bringing the user online.
+     * worker reports messages as delivered without bringing the user online, and renews a subscription that the browser
+     * replaces while no page is open.
      */
     tokenUrl?: string;
     /** The titles of the notification's reply and mark-as-read buttons. Requires `tokenUrl`. */

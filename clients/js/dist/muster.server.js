@@ -305,9 +305,9 @@ var Operations = class {
 	* List or stream events. Returns the events after a cursor. These are the same events that webhooks deliver.
 	* Reading does not consume them, so any number of readers can each keep their own cursor. Send Accept:
 	* text/event-stream to receive events as they happen, as server-sent events. In a stream, the id of the last
-	* event of each batch is the cursor. The cursor is also sent on its own at the start and after a period
-	* without events. Resume with the Last-Event-ID header. An event named missed has the same meaning as the
-	* missed field.
+	* event of each batch is the cursor. So is the id of an event named cursor, which has no other content and is
+	* sent at the start and after a period without events. Resume with the Last-Event-ID header. An event named
+	* missed has the same meaning as the missed field.
 	*/
 	events(request, options) {
 		return this.call({

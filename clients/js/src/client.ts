@@ -129,6 +129,7 @@ export class Client implements Owner, Host {
     );
     this.webPush = new Push(options.push, this.session, shared, {
       user: () => shown.user,
+      device: () => this.device.id,
       changed: (state) => this.emit("push", { state }),
       tapped: (about) => this.emit("notification", about),
       error: (error) => this.error(error),

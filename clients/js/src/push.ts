@@ -19,7 +19,8 @@ export interface PushOptions {
   url?: string;
   /**
    * A URL that returns the user's token as plain text, which the worker fetches with the browser's cookies. If set, the
-   * worker reports messages as delivered without bringing the user online.
+   * worker reports messages as delivered without bringing the user online, and renews a subscription that the browser
+   * replaces while no page is open.
    */
   tokenUrl?: string;
   /** The titles of the notification's reply and mark-as-read buttons. Requires `tokenUrl`. */
@@ -40,6 +41,7 @@ export interface Notified {
 /** @internal Who a {@link Push} works for. */
 export interface PushOwner {
   user(): string;
+  device(): string;
   changed(state: PushState): void;
   tapped(about: Notified): void;
   error(error: unknown): void;
@@ -113,8 +115,11 @@ export class Push {
   /** @internal */
   listen(signal: AbortSignal): void {
     if (!this.#options) return;
-    const tapped = ({ data }: MessageEvent) => data?.muster && this.#owner.tapped(data.muster);
-    navigator.serviceWorker.addEventListener("message", tapped, { signal });
+    const receive = ({ data }: MessageEvent) => {
+      if (data?.muster) this.#owner.tapped(data.muster);
+      else if (data?.musterPush === "changed") this.confirm();
+    };
+    navigator.serviceWorker.addEventListener("message", receive, { signal });
     navigator.serviceWorker.startMessages();
     signal.addEventListener("abort", () => clearTimeout(this.#timer), { once: true });
     this.seen();
@@ -161,9 +166,22 @@ export class Push {
     subscription ??= await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
     if (user !== this.#owner.user()) return; // who has come meanwhile has not asked for it
     const { endpoint, keys } = subscription.toJSON();
-    const token = JSON.stringify({ endpoint, keys, vapid, url: this.#url() });
+    const url = this.#url();
+    const token = JSON.stringify({ endpoint, keys, vapid, url });
     await this.#session.call("device", { provider: "webpush", token });
     this.#store.setItem(SUBSCRIBER, user);
+    await this.#saveForWorker({ user, device: this.#owner.device(), vapid, url });
+  }
+
+  /** Stores what the worker needs to renew the subscription by itself, or deletes it. A worker has no localStorage. */
+  async #saveForWorker(details?: Record<"user" | "device" | "vapid" | "url", string>): Promise<void> {
+    const { scope } = await this.#registration();
+    try {
+      const cache = await caches.open("muster-push");
+      await (details ? cache.put(scope, new Response(JSON.stringify(details))) : cache.delete(scope));
+    } catch {
+      // Without storage, the subscription is renewed at the next connect.
+    }
   }
 
   /** With the subscription ends what still waits for it at the push service. */
@@ -171,6 +189,7 @@ export class Push {
     const subscription = await (await this.#registration()).pushManager.getSubscription();
     await subscription?.unsubscribe();
     this.#store.removeItem(SUBSCRIBER);
+    await this.#saveForWorker();
     await this.#closeShown();
   }
 

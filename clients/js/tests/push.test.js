@@ -16,6 +16,7 @@ function browser(t) {
   const installing = new EventTarget();
   const registration = {
     installing,
+    scope: "https://app.example/muster-push/",
     getNotifications: async () => [...b.shown],
     pushManager: {
       getSubscription: async () => b.subscription,
@@ -40,7 +41,17 @@ function browser(t) {
     },
   });
   b.show = (tag) => b.shown.push({ tag, close: () => (b.shown = b.shown.filter((n) => n.tag !== tag)) });
+  const cached = new Map();
+  b.registration = registration;
+  b.caches = {
+    open: async (name) => ({
+      put: async (url, response) => cached.set(name + url, response),
+      delete: async (url) => cached.delete(name + url),
+    }),
+    match: async (url, { cacheName }) => cached.get(cacheName + url)?.clone(),
+  };
   const globals = {
+    caches: b.caches,
     navigator: { serviceWorker: b.worker },
     location: new URL("https://app.example/chat?secret=1#old"),
     localStorage: new Store(),
@@ -208,7 +219,7 @@ test("Muster's notifications are closed when the page is seen", async (t) => {
 
 /** Runs muster-sw.js, with pages that are open. */
 function worker(...urls) {
-  const w = { shown: [], opened: [], focused: [], told: [], said: [], refusals: [] };
+  const w = { shown: [], opened: [], focused: [], told: [], said: [], urls: [], refusals: [], token: "t" };
   const listeners = {};
   const pages = urls.map((url) => ({
     url,
@@ -226,23 +237,26 @@ function worker(...urls) {
       showNotification: async (title, options) => w.shown.push({ title, ...options, close() {} }),
     },
   };
-  const fetch = async (_, { body }) => {
-    if (!body) return { ok: true, text: async () => "t" };
+  const fetch = async (url, { body }) => {
+    if (!body) return { ok: true, text: async () => w.token };
+    w.urls.push(url);
     const [method] = Object.keys(w.said[w.said.push(JSON.parse(body)) - 1]);
     return { json: async () => (method === "send" && w.refusals.pop()) || { [method]: { server_at: 0x102 } } };
   };
-  w.load = (query) => {
+  w.load = (query, { caches, registration } = {}) => {
     self.location.search = query;
-    const globals = { self, URL, fetch, crypto, setTimeout: queueMicrotask };
+    Object.assign(self.registration, registration);
+    const globals = { self, URL, fetch, crypto, caches, atob, TextDecoder, setTimeout: queueMicrotask };
     runInNewContext(readFileSync(new URL("../muster-sw.js", import.meta.url), "utf8"), globals);
   };
   w.load("");
   const fire = (type, event) => new Promise((waitUntil) => listeners[type]({ ...event, waitUntil }));
   w.push = (offset, navigate = "/chat#team:a") => {
     const about = { room: "team:a", offset, unread: 1 };
-    const notification = { title: "ann", body: "hi", tag: "muster:team:a", navigate, data: about };
+    const notification = { title: "ann", body: "hi", icon: "/ann.png", tag: "muster:team:a", navigate, data: about };
     return fire("push", { data: { json: () => ({ web_push: 8030, notification, app_badge: 7 }) } });
   };
+  w.changeSubscription = () => fire("pushsubscriptionchange", {});
   w.tap = (how) => fire("notificationclick", { notification: w.shown.at(-1), ...how });
   return w;
 }
@@ -251,7 +265,7 @@ test("the worker shows each push though a page is visible, and rings once for on
   const w = worker("https://app.example/chat");
   for (const offset of [4, 4, 5]) await w.push(offset);
   assert.deepEqual(w.shown.map((n) => [n.title, n.body, n.renotify]), [true, false, true].map((r) => ["ann", "hi", r]));
-  assert.equal(w.badge, 7);
+  assert.deepEqual([w.badge, w.shown[0].icon], [7, "/ann.png"]);
 });
 
 test("a tap passes the page of another account by", async () => {
@@ -317,4 +331,38 @@ test("an answer that the server refuses is shown again", async () => {
   w.refusals = [{ retryable: false }];
   await w.tap({ action: "muster:reply", reply: "soon" });
   assert.deepEqual(w.shown.map((n) => [n.body, n.actions.length]), [["hi", 2], ["⚠ soon", 2]]);
+});
+
+const tokenOf = (sub) => `header.${Buffer.from(JSON.stringify({ sub })).toString("base64url")}.signature`;
+
+test("the worker renews a dropped subscription, but only for the user who still wants it", async (t) => {
+  const b = browser(t);
+  const { m, tokens } = await subscribed({ user: "zoë" });
+  const w = worker();
+  w.load(SPEAKING, b);
+  b.subscription = null;
+  w.token = tokenOf("bob");
+  await w.changeSubscription();
+  assert.deepEqual([w.said, b.subscription], [[], null]);
+
+  w.token = tokenOf("zoë");
+  await w.changeSubscription();
+  const token = JSON.stringify({ ...tokens[0], endpoint: "https://push.example/2" });
+  assert.deepEqual(w.said, [{ device: { provider: "webpush", token } }]);
+  assert.deepEqual(w.urls, [`https://chat.example/v1/command?device_id=${m.deviceId}`]);
+
+  await m.push.unsubscribe();
+  await w.changeSubscription();
+  assert.deepEqual([w.said.length, b.subscription], [1, null]);
+});
+
+test("a worker without a token has an open page renew the subscription", async (t) => {
+  const b = browser(t);
+  const { socket } = await subscribed();
+  const w = worker("https://app.example/chat");
+  w.load("", b);
+  b.subscription = null;
+  await w.changeSubscription();
+  b.worker.dispatchEvent(new MessageEvent("message", { data: w.told[0] }));
+  assert.deepEqual([w.said, endpoints({ tokens: await serve(socket) })], [[], ["2"]]);
 });

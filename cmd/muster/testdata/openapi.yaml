@@ -152,8 +152,7 @@ components:
           minimum: 0
           type: integer
         source:
-          default: api
-          description: "Where the status comes from. It determines the default priority: manual 90, call 70, api 60, calendar 50, game 30."
+          description: "Where the status comes from. It determines the default priority: manual 90, call 70, api 60, calendar 50, game 30. The default is api."
           enum:
             - manual
             - calendar
@@ -459,8 +458,7 @@ components:
       additionalProperties: false
       properties:
         code:
-          default: 4505
-          description: The WebSocket close code. The client reconnects if it is below 4500.
+          description: The WebSocket close code. The client reconnects if it is below 4500. The default is 4505.
           format: int32
           maximum: 4999
           minimum: 4000
@@ -542,7 +540,7 @@ components:
         lobbies:
           description: For a failed join that set others, up to 3 alternative lobbies.
           items:
-            description: Any JSON value
+            $ref: "#/components/schemas/muster.v1.ListedLobby"
           type: array
         message:
           description: An explanation for developers. The wording can change.
@@ -778,9 +776,8 @@ components:
         rows:
           description: The relationships to import, in the order in which they are applied.
           items:
-            anyOf:
-              - $ref: "#/components/schemas/ImportRow"
-              - description: An invalid item gets an error in its own result and does not fail the request.
+            $ref: "#/components/schemas/ImportRow"
+            description: An invalid item gets an error in its own result and does not fail the request.
           maxItems: 1000
           minItems: 1
           type: array
@@ -922,8 +919,7 @@ components:
           description: If true, cancel the request instead.
           type: boolean
         state:
-          default: online
-          description: The state to wait for.
+          description: The state to wait for. The default is online.
           enum:
             - online
           type: string
@@ -1123,9 +1119,8 @@ components:
         users:
           description: The users to look up. A repeated ID is returned once.
           items:
-            anyOf:
-              - type: string
-              - description: An invalid item gets an error in its own result and does not fail the request.
+            description: An invalid item gets an error in its own result and does not fail the request.
+            type: string
           maxItems: 1000
           minItems: 1
           type: array
@@ -1172,8 +1167,7 @@ components:
       additionalProperties: false
       properties:
         ack_mode:
-          default: each_device
-          description: "When the entry leaves the outbox: each_device waits until all registered devices have acknowledged it, and any_device waits only for the first."
+          description: "When the entry leaves the outbox: each_device waits until all registered devices have acknowledged it, and any_device waits only for the first. The default is each_device."
           enum:
             - each_device
             - any_device
@@ -1181,8 +1175,7 @@ components:
         body:
           description: "The entry's content: any JSON value of at most 16 KiB and 26 levels of nesting."
         class:
-          default: normal
-          description: The entry's class.
+          description: The entry's class. The default is normal.
           enum:
             - critical
             - normal
@@ -1206,9 +1199,8 @@ components:
         users:
           description: The recipients.
           items:
-            anyOf:
-              - type: string
-              - description: An invalid item gets an error in its own result and does not fail the request.
+            description: An invalid item gets an error in its own result and does not fail the request.
+            type: string
           maxItems: 1000
           minItems: 1
           type: array
@@ -1270,9 +1262,8 @@ components:
         add:
           description: The users to block.
           items:
-            anyOf:
-              - type: string
-              - description: An invalid item gets an error in its own result and does not fail the request.
+            description: An invalid item gets an error in its own result and does not fail the request.
+            type: string
           maxItems: 1000
           type: array
         client_id:
@@ -1281,9 +1272,8 @@ components:
         remove:
           description: The users to unblock.
           items:
-            anyOf:
-              - type: string
-              - description: An invalid item gets an error in its own result and does not fail the request.
+            description: An invalid item gets an error in its own result and does not fail the request.
+            type: string
           maxItems: 1000
           type: array
       type: object
@@ -1532,9 +1522,8 @@ components:
         contacts:
           description: The relationships to set.
           items:
-            anyOf:
-              - $ref: "#/components/schemas/Subscription"
-              - description: An invalid item gets an error in its own result and does not fail the request.
+            $ref: "#/components/schemas/Subscription"
+            description: An invalid item gets an error in its own result and does not fail the request.
           maxItems: 1000
           minItems: 1
           type: array
@@ -3759,7 +3748,7 @@ paths:
         - presence
   /v1/events:
     get:
-      description: "Returns the events after a cursor. These are the same events that webhooks deliver. Reading does not consume them, so any number of readers can each keep their own cursor. Send Accept: text/event-stream to receive events as they happen, as server-sent events. In a stream, the id of the last event of each batch is the cursor. The cursor is also sent on its own at the start and after a period without events. Resume with the Last-Event-ID header. An event named missed has the same meaning as the missed field."
+      description: "Returns the events after a cursor. These are the same events that webhooks deliver. Reading does not consume them, so any number of readers can each keep their own cursor. Send Accept: text/event-stream to receive events as they happen, as server-sent events. In a stream, the id of the last event of each batch is the cursor. So is the id of an event named cursor, which has no other content and is sent at the start and after a period without events. Resume with the Last-Event-ID header. An event named missed has the same meaning as the missed field."
       operationId: events
       parameters:
         - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
@@ -7601,9 +7590,8 @@ paths:
                 users:
                   description: The users to add or update. At most 1,000.
                   items:
-                    anyOf:
-                      - type: string
-                      - description: An invalid item gets an error in its own result and does not fail the request.
+                    description: An invalid item gets an error in its own result and does not fail the request.
+                    type: string
                   maxItems: 1000
                   type: array
               required:
@@ -7748,9 +7736,8 @@ paths:
                 users:
                   description: The members to mute. At most 1,000.
                   items:
-                    anyOf:
-                      - type: string
-                      - description: An invalid item gets an error in its own result and does not fail the request.
+                    description: An invalid item gets an error in its own result and does not fail the request.
+                    type: string
                   maxItems: 1000
                   type: array
               required:
@@ -7838,9 +7825,8 @@ paths:
                 users:
                   description: The users to remove. At most 1,000.
                   items:
-                    anyOf:
-                      - type: string
-                      - description: An invalid item gets an error in its own result and does not fail the request.
+                    description: An invalid item gets an error in its own result and does not fail the request.
+                    type: string
                   maxItems: 1000
                   type: array
               required:

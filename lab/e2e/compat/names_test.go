@@ -33,7 +33,10 @@ func TestReleasedNamesStay(t *testing.T) {
 
 func compareNames(t *testing.T, released, current names) {
 	for _, line := range slices.Sorted(maps.Keys(released)) {
-		if !current[line] && !strings.Contains(line, " demands ") {
+		// The document may name the type of a list's items where it had none. What the server accepts is unchanged.
+		list, untyped := strings.CutSuffix(line, "[] any")
+		typed := untyped && (current[list+"[] string"] || current[list+"[] object"])
+		if !current[line] && !typed && !strings.Contains(line, " demands ") {
 			t.Errorf("removed or changed since the release: %s", line)
 		}
 	}

@@ -64,7 +64,8 @@ var proxies = map[string]proxy{
 func TestProxies(t *testing.T) {
 	t.Parallel()
 	m := testkit.Start(t, "serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--api-listen",
-		"127.0.0.1:0", "--trusted-proxy", "127.0.0.1",
+		"127.0.0.1:0", "--trusted-proxy", "127.0.0.1", "--webpush-subject", "mailto:ops@app.example",
+		"--pusher", "--pusher-key", "key", "--pusher-secret", proxiedKey,
 		"--jwt-key", proxiedKey, "--api-key", strings.Repeat("key", 12))
 	node, _ := m.WaitReady()
 	for name, p := range proxies {
@@ -85,6 +86,7 @@ func TestProxies(t *testing.T) {
 			}
 			m.WaitLine("client=" + p.client + ":") // whose token was refused
 			visitWithoutSocket(t, browser, addr)
+			checkRoutes(t, browser, addr)
 		})
 	}
 }

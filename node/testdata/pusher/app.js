@@ -39,10 +39,11 @@ const web = createServer(async (request, response) => {
     return response.end();
   }
   const { socket_id, channel_name } = Object.fromEntries(new URLSearchParams(rawBody));
-  const member = channel_name?.startsWith("presence-") ? { user_id: user, user_info: { name: user } } : undefined;
+  const named = channel_name?.startsWith("presence-") && channel_name !== "presence-signed-in";
+  const member = named ? { user_id: user, user_info: { name: user } } : undefined;
   const auth =
     path === "user"
-      ? signer.authenticateUser(socket_id, { id: user, watchlist: ["bob", "nobody"] })
+      ? signer.authenticateUser(socket_id, { id: user, user_info: { signedIn: true }, watchlist: ["bob", "nobody"] })
       : signer.authorizeChannel(user === "thief" ? "1.1" : socket_id, channel_name, member);
   response.end(JSON.stringify(auth));
 });

@@ -90,6 +90,8 @@ bob.user.bind("letter", (letter) => letters.push(letter));
 bob.connection.bind("error", (e) => errors.push(e.data?.code));
 bob.signin();
 await until("bob has signed in", () => bob.user.serverToUserChannel?.subscribed && watched.length === 3);
+const signedIn = await join(ann, "presence-signed-in"); // authorized without channel_data
+assert.deepEqual(signedIn.members.me, { id: "ann", info: { signedIn: true } });
 await app.sendToUser("ann", "letter", { to: "ann" });
 await app.sendToUser("bob", "letter", { to: "bob" });
 await until("bob has his letter", () => letters.length > 0);
@@ -99,6 +101,14 @@ await until("bob is gone", () => bob.connection.state === "disconnected" && watc
 assert.deepEqual([letters, errors[0]], [[{ to: "bob" }], 4009]);
 assert.deepEqual(watched.slice(0, 2).sort(), ["bob offline", "nobody offline"]);
 assert.deepEqual(watched.slice(2), ["bob online", "bob offline"]);
+
+// A repeated subscribe causes no webhook; see the end.
+const repeated = await join(ann, "presence-repeated");
+repeated.subscribed = false;
+repeated.subscriptionPending = false;
+repeated.subscribe();
+await until("the repeated subscribe succeeds", () => repeated.subscribed);
+ann.unsubscribe("presence-repeated");
 
 // Laravel Echo.
 const log = [];
@@ -136,5 +146,10 @@ assert.deepEqual(
     "member_removed ann",
     "channel_vacated",
   ],
+);
+await until("the repeated channel is vacated", () => hooked("channel_vacated", "presence-repeated"));
+assert.deepEqual(
+  hooks.filter((e) => e.channel === "presence-repeated").map((e) => e.name),
+  ["channel_occupied", "member_added", "member_removed", "channel_vacated"],
 );
 process.exit(0);

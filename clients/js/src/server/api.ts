@@ -101,9 +101,9 @@ export abstract class Operations {
    * List or stream events. Returns the events after a cursor. These are the same events that webhooks deliver.
    * Reading does not consume them, so any number of readers can each keep their own cursor. Send Accept:
    * text/event-stream to receive events as they happen, as server-sent events. In a stream, the id of the last
-   * event of each batch is the cursor. The cursor is also sent on its own at the start and after a period
-   * without events. Resume with the Last-Event-ID header. An event named missed has the same meaning as the
-   * missed field.
+   * event of each batch is the cursor. So is the id of an event named cursor, which has no other content and is
+   * sent at the start and after a period without events. Resume with the Last-Event-ID header. An event named
+   * missed has the same meaning as the missed field.
    */
   events(request?: EventsRequest, options?: CallOptions): Promise<EventsReply> {
     return this.call({ method: "GET", path: "/v1/events", query: ["cursor", "limit", "types"] }, request, options);
@@ -1229,7 +1229,7 @@ export interface DeviceRequest {
 
 /** DisconnectRequest holds the parameters of Disconnect. */
 export interface DisconnectRequest {
-  /** The WebSocket close code. The client reconnects if it is below 4500. */
+  /** The WebSocket close code. The client reconnects if it is below 4500. The default is 4505. */
   code?: number;
   /** End only the sessions of this device, including all of its tabs. */
   device_id?: string;
@@ -2219,7 +2219,7 @@ export interface NotifyWhenRequest {
   client_id?: string;
   /** If true, cancel the request instead. */
   end?: boolean;
-  /** The state to wait for. */
+  /** The state to wait for. The default is online. */
   state?: "online";
   /** How long to wait, in milliseconds. At least 10,000; defaults to 7 days. */
   ttl_ms?: number;
@@ -2441,12 +2441,12 @@ export interface PublishReply {
 export interface PublishRequest {
   /**
    * When the entry leaves the outbox: each_device waits until all registered devices have acknowledged it, and
-   * any_device waits only for the first.
+   * any_device waits only for the first. The default is each_device.
    */
   ack_mode?: "each_device" | "any_device";
   /** The entry's content: any JSON value of at most 16 KiB and 26 levels of nesting. */
   body: unknown;
-  /** The entry's class. */
+  /** The entry's class. The default is normal. */
   class?: "critical" | "normal" | "presence";
   /**
    * An idempotency key: a UUIDv7 or ULID. Repeating it within 24 hours does not create a second entry for any
@@ -3411,7 +3411,7 @@ export interface SetClaimRequest {
   priority?: number;
   /**
    * Where the status comes from. It determines the default priority: manual 90, call 70, api 60, calendar 50,
-   * game 30.
+   * game 30. The default is api.
    */
   source?: "manual" | "calendar" | "call" | "game" | "api";
   /** The state to show. If absent, the claim does not affect the state. */

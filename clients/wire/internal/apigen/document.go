@@ -27,7 +27,6 @@ type schema struct {
 	Type               kind
 	Enum               []any
 	Items              *schema
-	AnyOf              []*schema
 	Properties         map[string]*schema
 	Required           []string
 	Additional         json.RawMessage `json:"additionalProperties"`
@@ -181,17 +180,12 @@ func (a *api) resolve(s *schema) *schema {
 		return &schema{}
 	case s.Ref != "":
 		return a.components[strings.TrimPrefix(s.Ref, references)]
-	case len(s.AnyOf) > 0: // an item of a batch; anything else is only there to be refused by itself
-		return a.resolve(s.AnyOf[0])
 	}
 	return s
 }
 
 // nameOf is what the type of a schema is called; "": it has no name of its own.
 func (a *api) nameOf(s *schema) string {
-	if len(s.AnyOf) > 0 {
-		return a.nameOf(s.AnyOf[0])
-	}
 	name := strings.TrimPrefix(s.Ref, references)
 	if s.Title != "" {
 		name = ofProtocol + s.Title
