@@ -209,10 +209,10 @@ func TestClusterNeedsABucketOnEveryNode(t *testing.T) {
 	})
 	for n, want := range map[*node.Node]string{first: "require the setting file-store", second: "until all nodes"} {
 		url := testkit.APIURL(n) + "/v1/rooms/team:a/uploads"
-		_, text := testkit.Request(t, node.DevSecret, url, `{"name":"a","size":1}`)
-		if !strings.Contains(text, want) {
-			t.Errorf("%s: %s", n.Name(), text)
-		}
+		testkit.Eventually(t, n.Name()+" to reject uploads", func() bool {
+			_, text := testkit.Request(t, node.DevSecret, url, `{"name":"a","size":1}`)
+			return strings.Contains(text, want)
+		})
 	}
 }
 
