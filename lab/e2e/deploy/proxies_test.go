@@ -87,6 +87,7 @@ func TestProxies(t *testing.T) {
 			m.WaitLine("client=" + p.client + ":") // whose token was refused
 			visitWithoutSocket(t, browser, addr)
 			checkRoutes(t, browser, addr)
+			checkFiles(t, browser, addr)
 		})
 	}
 }
