@@ -239,6 +239,28 @@ func TestLargeStepIsOneProposal(t *testing.T) {
 	})
 }
 
+// The transfers of a command that names many users are spread over time, but the reply still has their outcomes.
+func TestLargeFanOutIsPaced(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, _ *disk) {
+		members := make([]string, 1000)
+		for i := range members {
+			members[i] = fmt.Sprint("u", i)
+		}
+		call := c.edges[0].tell("team:a", &wire.Command{
+			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}},
+		})
+		pass(100 * time.Millisecond)
+		if open := c.node.stats.Transfers.Load(); open < 500 || open > 900 {
+			t.Errorf("%d transfers are open after 100 ms", open)
+		}
+		pass(shard.MaxHold - 100*time.Millisecond)
+		if open := c.node.stats.Transfers.Load(); open != 0 {
+			t.Errorf("%d transfers are open when the reply is due", open)
+		}
+		c.edges[0].replied(call)
+	})
+}
+
 // A message that finds the disk full is taken back, and those before it that are still on their way stay what they are.
 func TestRefusedMessageLeavesEarlierOnes(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {

@@ -61,7 +61,7 @@ func (st *Storage) SendAfterCommit(to core.Edge, d *link.Down) {
 func (st *Storage) applyCommit(m commit, now time.Time) {
 	s := st.shard
 	var queues []Queue
-	var transfers []*Transfer
+	var transfers [][]*Transfer // of each proposal that has any
 	events := s.events.committed
 	for st.submitted > 0 && st.inFlight[0].seq <= m.seq {
 		p := st.inFlight[0]
@@ -83,7 +83,10 @@ func (st *Storage) applyCommit(m commit, now time.Time) {
 		if p.done != nil {
 			p.done(nil)
 		}
-		transfers, s.events.committed = append(transfers, p.transfers...), max(s.events.committed, p.lastEvent)
+		if len(p.transfers) > 0 {
+			transfers = append(transfers, p.transfers)
+		}
+		s.events.committed = max(s.events.committed, p.lastEvent)
 	}
 	st.index = m.index
 	st.submit()
@@ -94,8 +97,8 @@ func (st *Storage) applyCommit(m commit, now time.Time) {
 		s.Send(r.to, r.message)
 	}
 	st.releaseThrough(m.seq, queues, now)
-	for _, t := range transfers {
-		s.transfers.enqueue(t, now)
+	for _, committed := range transfers {
+		s.transfers.release(committed, now)
 	}
 	if s.events.committed > events {
 		s.events.answerLongPolls(now, true)

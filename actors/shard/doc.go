@@ -23,6 +23,7 @@
 //	storage.go, proposal.go, commit.go  reads, proposals and commit queues
 //	admission.go                        which inputs are accepted when the disk is low or behind
 //	transfers.go, inbound.go            exactly-once delivery to other shards
+//	pacing.go                           spreading a large fan-out over time
 //	term.go, handover.go                opening, closing and moving a shard
 //	supervisor.go                       panics and parking
 //	timers.go, sweep.go, clock.go       deadlines, expiry and time

@@ -79,7 +79,9 @@ func (s *Shard) beginTerm(m *termStart) {
 	s.outage = max(s.opened.Sub(time.UnixMilli(m.at)), 0)
 	s.applyHandover(s.opened)
 	for _, seq := range s.transfers.order {
-		s.transfers.enqueue(s.transfers.open[seq], s.Now())
+		if t := s.transfers.open[seq]; s.transfers.appendToLine(t) {
+			s.transfers.send(t, s.Now())
+		}
 	}
 }
 

@@ -22,7 +22,8 @@ type transfers struct {
 	shard *Shard
 	open  map[uint64]*Transfer // those without an outcome
 	order []uint64             // the keys of open, ascending; finished ones are removed when they reach the front
-	lines map[line][]*Transfer // committed transfers; the first of each line has been sent
+	lines map[line][]*Transfer // committed transfers; the first of each line has been sent, or is paced
+	pacer pacer
 	held  []*HeldReply
 	due   time.Time // when urgent transfers are checked next; zero if there are none
 
@@ -127,13 +128,12 @@ func (ts *transfers) add(t *Transfer) {
 	ts.shard.Stats.Transfers.Add(1)
 }
 
-// enqueue puts a committed transfer on its line, and sends it if it is the first.
-func (ts *transfers) enqueue(t *Transfer, now time.Time) {
+// appendToLine puts a committed transfer on its line, and reports whether it is the first.
+func (ts *transfers) appendToLine(t *Transfer) bool {
 	l := t.line()
 	queued := append(ts.lines[l], t)
-	if ts.lines[l] = queued; len(queued) == 1 {
-		ts.send(t, now)
-	}
+	ts.lines[l] = queued
+	return len(queued) == 1
 }
 
 // lowestOpen returns the lowest sequence number without an outcome.
