@@ -7,9 +7,9 @@ const (
 	WorkPerTransfer  = 100 // a message to another actor, with its commits
 	WorkPerFile      = 100 // a request to the file store
 	WorkPerRoom      = 30  // a request that loads one more room
-	WorkPerLookup    = 5   // the presence of one user
+	WorkPerLookup    = 25  // the presence of one user
 	WorkPerRow       = 1   // a row that is read, and each KiB of it
-	WorkPerReplyKiB  = 4   // encoding and writing
+	WorkPerReplyKiB  = 16  // encoding and writing
 	WorkPerJSONKiB   = 60  // parsing JSON into values, as for a merge patch
 	WorkPerFilterKiB = 250 // the values of lobby filters, which several nodes parse and index
 )

@@ -165,7 +165,7 @@ func (l *Lists) poll(list listKey, m *wire.LobbyList) {
 // chargePoll splits the cost of a poll among the watchers who can afford it. A list is not polled while none can.
 func chargePoll(watches []*listWatch, m *wire.LobbyList, d *link.Down) {
 	work := link.WorkPerRoom + d.Work() + link.WorkPerFilterKiB*proto.Size(m)>>10 +
-		2*link.WorkPerReplyKiB*proto.Size(d)>>10 // for the checksum and the frame
+		link.WorkPerReplyKiB*proto.Size(d)>>10
 	for _, w := range watches {
 		if w.socket.HasSpareWork() {
 			w.socket.ChargeBackgroundWork(work / len(watches))
