@@ -68,8 +68,7 @@ func Connect(ctx context.Context, cfg Config) (*Account, error) {
 			return a, err
 		}
 		a.sockets = append(a.sockets, ws)
-		connect := object{"token": cfg.Token, "device_id": fmt.Sprint("d", i)}
-		if _, err := a.call(ctx, ws, "connect", connect); err != nil {
+		if _, err := a.call(ctx, ws, "connect", a.plainConnect(i)); err != nil {
 			return a, err
 		}
 	}
@@ -103,10 +102,28 @@ func (a *Account) Attack(ctx context.Context, methods []string) error {
 		method, params := a.command(methods[a.turn%len(methods)])
 		if a.turn++; method == "connect" || method == "bye" {
 			a.reconnect(method == "bye")
-		} else if err := a.send(a.sockets[a.turn%sockets], a.turn, &request{method: method}, params); err != nil {
-			return fmt.Errorf("the abusive account lost a socket: %w", err)
+		} else if a.send(a.sockets[a.turn%sockets], a.turn, &request{method: method}, params) != nil {
+			if err := a.replaceSocket(ctx, a.turn%sockets); err != nil && ctx.Err() == nil {
+				return fmt.Errorf("the abusive account cannot replace a socket: %w", err)
+			}
 		}
 	}
+}
+
+// replaceSocket reconnects after the server has closed a socket, for example because its replies piled up. If the
+// connect is rejected, the socket closes again, and a later command replaces it.
+func (a *Account) replaceSocket(ctx context.Context, i int) error {
+	ws, err := a.dial(ctx)
+	if err != nil {
+		return err
+	}
+	a.sockets[i].CloseNow()
+	a.sockets[i] = ws
+	return a.send(ws, a.turn, &request{method: "connect"}, a.plainConnect(i))
+}
+
+func (a *Account) plainConnect(socket int) object {
+	return object{"token": a.cfg.Token, "device_id": fmt.Sprint("d", socket)}
 }
 
 // Outcomes counts the replies so far by the name of their error, or as "OK".
