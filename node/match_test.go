@@ -36,11 +36,14 @@ func newGamer(ctx context.Context, t *testing.T, n *node.Node, user, attributes 
 	ws, _, err := websocket.Dial(ctx, n.URL(), &websocket.DialOptions{Subprotocols: []string{wire.Subprotocol}})
 	must(0, err)
 	t.Cleanup(func() { ws.CloseNow() })
-	claims := auth.Claims{User: user, Caps: auth.All(), Attributes: []byte(attributes)}
 	g := &gamer{t: t, ctx: ctx, ws: ws}
-	token := must((&node.Config{JWTKey: gamersKey}).Sign(claims, time.Hour))
-	g.want(user, `"connect":{"token":%q,"device_id":"d"}`, token)
+	g.want(user, `"connect":{"token":%q,"device_id":"d"}`, gamerToken(user, attributes))
 	return g
+}
+
+func gamerToken(user, attributes string) string {
+	claims := auth.Claims{User: user, Caps: auth.All(), Attributes: []byte(attributes)}
+	return must((&node.Config{JWTKey: gamersKey}).Sign(claims, time.Hour))
 }
 
 func (g *gamer) read() *wire.Reply {

@@ -74,3 +74,27 @@ func TestTicketsFromPartyToLaunch(t *testing.T) {
 		t.Errorf("the launch hook received %q, want %q", got, want)
 	}
 }
+
+// The other tickets match Dee's only with the ratings in their users' later tokens.
+func TestTicketsFollowTheLatestToken(t *testing.T) {
+	t.Parallel()
+	ctx := patient(t)
+	n := start(t, node.Config{
+		JWTKey:       gamersKey,
+		RoomDefaults: []string{"quad:lobby.group=game", "party:lobby.group=party", "party:join=everyone"},
+		Pools:        strings.Fields("quad:max=4 quad:near=rating:50"),
+	})
+	const low, high = `{"rating":1000}`, `{"rating":2500}`
+	ann, bob := newGamer(ctx, t, n, "ann", low), newGamer(ctx, t, n, "bob", low)
+	cid, dee := newGamer(ctx, t, n, "cid", low), newGamer(ctx, t, n, "dee", high)
+	party := ann.want("owner", `"room.create":{"kind":"party","client_id":%q}`, newID()).GetRoomCreate().Room
+	bob.want("member", `"room.join":{"room":%q}`, party)
+	ann.want("waiting", `"queue.join":{"pool":"quad","party":%q}`, party)
+	cid.want("waiting", `"queue.join":{"pool":"quad"}`)
+	dee.want("waiting", `"queue.join":{"pool":"quad"}`)
+
+	ann.want("refresh", `"refresh":{"token":%q}`, gamerToken("ann", high))
+	cid.want("refresh", `"refresh":{"token":%q}`, gamerToken("cid", high))
+	newGamer(ctx, t, n, "bob", high)
+	dee.ticket("matched")
+}

@@ -1191,6 +1191,7 @@ type Attach struct {
 	Outbox        *OutboxPosition        `protobuf:"bytes,19,opt,name=outbox,proto3" json:"outbox,omitempty"`                                 // the device reads the outbox from after this; absent: it does not
 	AwayAfterMs   int64                  `protobuf:"varint,20,opt,name=away_after_ms,json=awayAfterMs,proto3" json:"away_after_ms,omitempty"` // with active_at 0: a device is away so long after its last input
 	GuestMs       int64                  `protobuf:"varint,21,opt,name=guest_ms,json=guestMs,proto3" json:"guest_ms,omitempty"`               // the user is erased so long after its last session; 0: never
+	Attributes    string                 `protobuf:"bytes,215,opt,name=attributes,proto3" json:"attributes,omitempty"`                        // for matchmaking, from the token
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1370,6 +1371,13 @@ func (x *Attach) GetGuestMs() int64 {
 		return x.GuestMs
 	}
 	return 0
+}
+
+func (x *Attach) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
 }
 
 type OutboxPosition struct {
@@ -10236,7 +10244,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05terms\x18\a \x03(\x04R\x05terms\x12!\n" +
 	"\fall_sessions\x18\b \x01(\x04R\vallSessions\x12\x1f\n" +
 	"\vdetached_5s\x18\t \x01(\x04R\n" +
-	"detached5s\"\xa8\x04\n" +
+	"detached5s\"\xc9\x04\n" +
 	"\x06Attach\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -10259,7 +10267,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06claims\x18\x12 \x03(\v2\x12.muster.link.ClaimR\x06claims\x123\n" +
 	"\x06outbox\x18\x13 \x01(\v2\x1b.muster.link.OutboxPositionR\x06outbox\x12\"\n" +
 	"\raway_after_ms\x18\x14 \x01(\x03R\vawayAfterMs\x12\x19\n" +
-	"\bguest_ms\x18\x15 \x01(\x03R\aguestMs\">\n" +
+	"\bguest_ms\x18\x15 \x01(\x03R\aguestMs\x12\x1f\n" +
+	"\n" +
+	"attributes\x18\xd7\x01 \x01(\tR\n" +
+	"attributes\">\n" +
 	"\x0eOutboxPosition\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\"\xf3\x02\n" +

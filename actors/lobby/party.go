@@ -66,16 +66,23 @@ func (s *step) sendRoster(pool string, ticket uint64, r *seating.Roster) {
 // It does so before they are members, because a ticket that the party already has needs them at that moment.
 func (s *step) storeAttributes() {
 	party := &s.env.Party
-	if party.Attributes == "" && party.Members == nil || s.seats() == nil {
+	if party.Attributes == "" && party.Members == nil {
 		return
 	}
 	for _, c := range party.With(s.caller()) {
-		m := s.chat.Member(c.User)
-		joins := m.IsMember() || m.Asking || s.seats().IsPending(c.User)
-		if joins && c.Attributes != "" && c.Attributes != m.Attributes {
-			m.Attributes = c.Attributes
-			s.chat.Write(schema.MemberRow(c.User), m)
-		}
+		s.setAttributes(c.User, c.Attributes)
+	}
+}
+
+// setAttributes stores the attributes in the token of a user who is a member or about to become one.
+func (s *step) setAttributes(user, attributes string) {
+	if s.seats() == nil || attributes == "" {
+		return
+	}
+	m := s.chat.Member(user)
+	if joins := m.IsMember() || m.Asking || s.seats().IsPending(user); joins && attributes != m.Attributes {
+		m.Attributes = attributes
+		s.chat.Write(schema.MemberRow(user), m)
 	}
 }
 

@@ -151,6 +151,10 @@ func (s *step) handleMessage(m *seating.Message) kernel.Reply {
 		s.subscribeQueue(from, m.GetSubscription())
 		return kernel.Reply{}
 	}
+	if m.GetAttributes() != "" {
+		s.setAttributes(from, m.GetAttributes())
+		return kernel.Reply{}
+	}
 	seats := s.seats()
 	switch _, isGrant := m.What.(*seating.Message_Granted); {
 	case m.GetVerdict() == nil && m.GetMatchNews() == nil && !m.GetWent() && !isGrant && s.room.Exists():

@@ -167,6 +167,8 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 		s.applyPause(m.GetPause())
 	case m.GetRoster() != nil:
 		s.applyRoster(m.GetRoster())
+	case m.GetAttributes() != "":
+		s.applyAttributes(m.GetAttributes())
 	case m.GetBlocks() != nil:
 		s.applyBlocks(m.GetBlocks())
 	case m.GetVacancy() != nil:

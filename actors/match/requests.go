@@ -105,6 +105,21 @@ func (s *step) applyRoster(m *seating.Roster) {
 	}
 }
 
+// applyAttributes applies a new token of the user who requested a ticket. The tokens of a party's other members arrive
+// in its roster. Like a repeated queue.join, attributes that the pool rejects change nothing.
+func (s *step) applyAttributes(attributes string) {
+	t := s.byUser[s.in.From]
+	if t == nil || s.pool == nil || t.Request.GetUser() != s.in.From || t.Request.Backend {
+		return
+	}
+	r := proto.CloneOf(t.Request)
+	r.Token = attributes
+	if _, reply := s.pool.deriveTicket(r, t.Roster); reply.OK() && attributes != t.Request.Token {
+		t.Request = r
+		s.updateTicket(t)
+	}
+}
+
 // updateTicket must follow every change of a ticket's request or roster.
 func (s *step) updateTicket(t *ticket) {
 	before := proto.CloneOf(t.Ticket)

@@ -40,6 +40,13 @@ type hold struct {
 
 func (h hold) switching() bool { return h.Switch && h.Stage == seating.Holding_REQUESTED }
 
+func (h hold) holderKind() string {
+	if h.Ticket != nil {
+		return seating.QueueKind
+	}
+	return seating.LobbyKind
+}
+
 // holdsOf returns a user's holds, oldest first.
 func holdsOf(rows core.Rows) (all []hold) {
 	for at, h := range core.Scan[seating.Holding](rows, holdRow(""), holdRow("\xff")) {
@@ -82,6 +89,8 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: mine}}
 	case m.GetBlocksChanged():
 		s.updateBlocks()
+	case m.GetAttributes() != "":
+		s.forwardAttributes(m)
 	case m.GetErased():
 		s.eraseUser()
 	case update.Holding == nil:
@@ -220,6 +229,18 @@ func (s *seatsStep) updateParties() {
 	}
 }
 
+// forwardAttributes sends the attributes of the user's latest token to their queues, and to their lobbies, any of which
+// may queue as a party. Otherwise a player could stay in a party to keep an old rating.
+func (s *seatsStep) forwardAttributes(m *seating.Message) {
+	for _, h := range s.all {
+		if h.Attributes != m.GetAttributes() {
+			h.Attributes = m.GetAttributes()
+			s.storeHold(h)
+			s.out.Send(h.holderKind(), h.holder, m)
+		}
+	}
+}
+
 // eraseUser deletes all holds and ends the user's tickets. Lobbies learn of the erasure like any other room.
 func (s *seatsStep) eraseUser() {
 	for _, h := range slices.Clone(s.all) {
@@ -242,12 +263,8 @@ func (s *seatsStep) deleteHold(h hold) {
 }
 
 func (s *seatsStep) sendVerdict(h hold, v *seating.Verdict) {
-	kind := seating.LobbyKind
-	if h.Ticket != nil {
-		kind = seating.QueueKind
-	}
 	v.Number = h.Number
-	s.out.Send(kind, h.holder, &seating.Message{What: &seating.Message_Verdict{Verdict: v}})
+	s.out.Send(h.holderKind(), h.holder, &seating.Message{What: &seating.Message_Verdict{Verdict: v}})
 }
 
 // publishTicket sends a ticket to the user's sessions, unless it never entered the queue.

@@ -151,6 +151,7 @@ func (sv *Service) attachMessage(s *conn.Socket, resume bool) *link.Attach {
 		GraceMs: int64(id.GraceMs), Inactive: s.Is(conn.Inactive),
 		Away: s.Is(away), ActiveAt: sv.all.lastInput(s), AwayAfterMs: sv.cfg.IdleAfter.Milliseconds(),
 		Jti: st.tokenID, Iat: st.issuedAt, GuestMs: st.guestMs(), Outbox: st.outbox().position(),
+		Attributes: st.attributes(),
 	}
 }
 

@@ -62,6 +62,13 @@ func (st *state) guestMs() int64 {
 	return st.extra.guest.Milliseconds()
 }
 
+func (st *state) attributes() string {
+	if st.extra == nil {
+		return ""
+	}
+	return st.extra.attributes
+}
+
 // AllowedRooms returns the rooms that a socket's token is restricted to. It may be called from any goroutine.
 func AllowedRooms(s *conn.Socket) request.Only {
 	if only := stateOf(s).only; only != nil {

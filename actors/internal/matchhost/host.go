@@ -89,6 +89,7 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	s.On.Stop.Add(func() { cfg.Stats.queues[s.ID].Store(nil) })
 	s.On.Query.Add(h.answerPools)
 	users.On.Record.Add(h.forwardBlocks)
+	users.On.Attached.Add(h.forwardAttributes)
 	users.On.Erased.Add(h.eraseSeats)
 }
 
@@ -148,5 +149,13 @@ func (h *host) forwardBlocks(p *shard.Proposal, k core.Key, r presence.Record, n
 	if h.lastRelation = (relationChange{p, k}); match.HasTicket(h.seats.Rows(k)) {
 		changed := &seating.Message{What: &seating.Message_BlocksChanged{BlocksChanged: true}}
 		p.AddMessage(conversationshost.List(k), h.seats.Actor(k), changed, now)
+	}
+}
+
+// forwardAttributes passes the attributes in a session's token to the user's seats actor.
+func (h *host) forwardAttributes(k core.Key, session *link.Attach, now time.Time) {
+	if session.Attributes != "" && len(h.cfg.Pools) > 0 && match.Holds(h.seats.Rows(k)) {
+		m := &seating.Message{What: &seating.Message_Attributes{Attributes: session.Attributes}}
+		h.seats.Deliver(k, &shard.DurableStep{In: kernel.Input{Message: m}}, now)
 	}
 }

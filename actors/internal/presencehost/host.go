@@ -47,6 +47,8 @@ type Hooks struct {
 	Record shard.Hook[func(p *shard.Proposal, k core.Key, r presence.Record, now time.Time)]
 	// Stepped follows each step. lessActive is true if the step has lowered User.ActiveUntil.
 	Stepped shard.Hook[func(k core.Key, lessActive bool, records []presence.Record, now time.Time)]
+	// Attached follows the step in which a session has connected or refreshed its token.
+	Attached shard.Hook[func(k core.Key, session *link.Attach, now time.Time)]
 	// Message decodes a message from a durable actor to a user. It returns nil for another feature's message.
 	Message shard.Hook[func(t *link.Transfer) presence.Transferred]
 	// Explain and Counts add to the answers to these queries.

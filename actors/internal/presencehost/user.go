@@ -133,6 +133,11 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 	for _, f := range h.On.Stepped {
 		f(u.Key, u.state.ActiveUntil() < activeUntil, out.Records, now)
 	}
+	if session := cause.GetAttach(); session != nil && link.Code(out.Reply.Code) == link.Code_OK {
+		for _, f := range h.On.Attached {
+			f(u.Key, session, now)
+		}
+	}
 }
 
 // isReport reports whether an input states a fact instead of requesting a write. Such an input is applied even while

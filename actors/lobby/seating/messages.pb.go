@@ -203,6 +203,7 @@ type Holding struct {
 	Recheck       bool                   `protobuf:"varint,93,opt,name=recheck,proto3" json:"recheck,omitempty"`                // for a ticket: send the current Pause, and no push
 	Paused        string                 `protobuf:"bytes,94,opt,name=paused,proto3" json:"paused,omitempty"`                   // only in the stored row of a ticket: the cause in the last Pause
 	ByOther       bool                   `protobuf:"varint,95,opt,name=by_other,json=byOther,proto3" json:"by_other,omitempty"` // for a seat: another user's client has requested it
+	Attributes    string                 `protobuf:"bytes,96,opt,name=attributes,proto3" json:"attributes,omitempty"`           // only in the stored row: the token's attributes that the holder was last sent
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -333,6 +334,13 @@ func (x *Holding) GetByOther() bool {
 		return x.ByOther
 	}
 	return false
+}
+
+func (x *Holding) GetAttributes() string {
+	if x != nil {
+		return x.Attributes
+	}
+	return ""
 }
 
 // Verdict is a seats actor's decision about a holding.
@@ -1277,6 +1285,7 @@ type Message struct {
 	//	*Message_Pause
 	//	*Message_Subscription
 	//	*Message_Roster
+	//	*Message_Attributes
 	What          isMessage_What `protobuf_oneof:"what"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1463,6 +1472,15 @@ func (x *Message) GetRoster() *Roster {
 	return nil
 }
 
+func (x *Message) GetAttributes() string {
+	if x != nil {
+		if x, ok := x.What.(*Message_Attributes); ok {
+			return x.Attributes
+		}
+	}
+	return ""
+}
+
 type isMessage_What interface {
 	isMessage_What()
 }
@@ -1531,6 +1549,10 @@ type Message_Roster struct {
 	Roster *Roster `protobuf:"bytes,132,opt,name=roster,proto3,oneof"` // from a party to a queue
 }
 
+type Message_Attributes struct {
+	Attributes string `protobuf:"bytes,133,opt,name=attributes,proto3,oneof"` // from a session to its user's seats actor, and on to their lobbies and queues
+}
+
 func (*Message_Erased) isMessage_What() {}
 
 func (*Message_Code) isMessage_What() {}
@@ -1562,6 +1584,8 @@ func (*Message_Pause) isMessage_What() {}
 func (*Message_Subscription) isMessage_What() {}
 
 func (*Message_Roster) isMessage_What() {}
+
+func (*Message_Attributes) isMessage_What() {}
 
 // CodeHolder is the row of a code that a lobby owns.
 type CodeHolder struct {
@@ -1612,7 +1636,7 @@ var File_actors_lobby_seating_messages_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\n" +
-	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\xb0\x03\n" +
+	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\xd0\x03\n" +
 	"\aHolding\x121\n" +
 	"\x05stage\x18\x01 \x01(\x0e2\x1b.muster.lobby.Holding.StageR\x05stage\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
@@ -1627,7 +1651,10 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\x04pool\x18\\ \x01(\tR\x04pool\x12\x18\n" +
 	"\arecheck\x18] \x01(\bR\arecheck\x12\x16\n" +
 	"\x06paused\x18^ \x01(\tR\x06paused\x12\x19\n" +
-	"\bby_other\x18_ \x01(\bR\abyOther\",\n" +
+	"\bby_other\x18_ \x01(\bR\abyOther\x12\x1e\n" +
+	"\n" +
+	"attributes\x18` \x01(\tR\n" +
+	"attributes\",\n" +
 	"\x05Stage\x12\r\n" +
 	"\tREQUESTED\x10\x00\x12\t\n" +
 	"\x05TAKEN\x10\x01\x12\t\n" +
@@ -1724,7 +1751,7 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\n" +
 	"\x06BROKEN\x10\x02\x12\n" +
 	"\n" +
-	"\x06FAILED\x10\x03\"\xb1\x05\n" +
+	"\x06FAILED\x10\x03\"\xd4\x05\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06erased\x18\x03 \x01(\bH\x00R\x06erased\x12\x14\n" +
 	"\x04code\x182 \x01(\bH\x00R\x04code\x12\x1a\n" +
@@ -1742,7 +1769,10 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\x0eblocks_changed\x18\x80\x01 \x01(\bH\x00R\rblocksChanged\x12,\n" +
 	"\x05pause\x18\x82\x01 \x01(\v2\x13.muster.lobby.PauseH\x00R\x05pause\x12A\n" +
 	"\fsubscription\x18\x83\x01 \x01(\v2\x1a.muster.lobby.SubscriptionH\x00R\fsubscription\x12/\n" +
-	"\x06roster\x18\x84\x01 \x01(\v2\x14.muster.lobby.RosterH\x00R\x06rosterB\x06\n" +
+	"\x06roster\x18\x84\x01 \x01(\v2\x14.muster.lobby.RosterH\x00R\x06roster\x12!\n" +
+	"\n" +
+	"attributes\x18\x85\x01 \x01(\tH\x00R\n" +
+	"attributesB\x06\n" +
 	"\x04what\" \n" +
 	"\n" +
 	"CodeHolder\x12\x12\n" +
@@ -1844,6 +1874,7 @@ func file_actors_lobby_seating_messages_proto_init() {
 		(*Message_Pause)(nil),
 		(*Message_Subscription)(nil),
 		(*Message_Roster)(nil),
+		(*Message_Attributes)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
