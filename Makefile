@@ -69,7 +69,7 @@ except  = $(filter-out $(shell $(GO) list $(2)),$(shell $(GO) list $(1)))
 # Packages whose tests need no server and wait for nothing in real time.
 FAST := . ./actors/... ./edge/... ./clients/go/... ./clients/wire/... ./cmd/...
 # State machines and codecs. They start no goroutines, so the race detector has nothing to find in them.
-PURE := $(addprefix ./actors/,chat core directory/... files lobby match occupancy presence row/...) ./clients/wire/... ./edge/request
+PURE := $(addprefix ./actors/,chat chat/search/... core directory/... files lobby match occupancy presence row/...) ./clients/wire/... ./edge/request
 # The race detector slows tests down tenfold, so it skips these, and they run without it.
 # Simulators that run in a single goroutine:
 SIMULATORS := ^Test(Sim|Sim(Failover|Deposed|TurnsRed)|(Injected)?Bugs|(Table)?Histories|OutboxModel)$$
@@ -141,7 +141,7 @@ packages:
 
 ## sim: the seeded simulators, many seeds; SEEDS=n for the pure cores, SHELLS=n for what is around them, RAFT=n for the Raft host
 sim:
-	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby|Backfill)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/lobby ./actors/directory ./actors/match ./actors/files
+	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby|Backfill)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/chat/search ./actors/lobby ./actors/directory ./actors/match ./actors/files
 	MUSTER_SEEDS=$(SHELLS) $(GO) test -timeout 4h -run 'Sim$$|TestHistories$$' ./actors ./edge ./cluster/meta
 	MUSTER_SEEDS=$(RAFT) $(GO) test -timeout 8h -run 'TestSim$$' ./cluster
 

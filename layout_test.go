@@ -63,6 +63,10 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
+	"actors/chat/search/query": {
+		module:     []string{"clients/wire"},
+		thirdParty: []string{"github.com/go-faster/jx", "golang.org/x/text/unicode/norm"},
+	},
 	"actors/conversations": {
 		module: []string{
 			"actors/core", "actors/kernel", "actors/chat", "actors/files", "clients/wire", "node/config",
@@ -179,11 +183,14 @@ var rules = map[string]rule{
 	"edge/request": {
 		module: []string{
 			"actors/chat/locks", "actors/directory/query", "actors/link", "actors/presence", "clients/wire",
-			"edge/publish", "node/config",
+			"actors/chat/search/query", "edge/publish", "node/config",
 		},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},
 	},
-	"edge/request/runner": {module: []string{"actors/link", "clients/wire", "edge/hooks", "edge/request"}},
+	"edge/request/runner": {
+		module:     []string{"actors/chat/search/query", "actors/link", "clients/wire", "edge/hooks", "edge/request"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
 	"edge/conn": {
 		module:     []string{"actors/link", "clients/wire", "edge/netpoll", "node/nonblock"},
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},

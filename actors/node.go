@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/actors/chat/locks"
+	"muster/actors/chat/search/query"
 	"muster/actors/conversations"
 	"muster/actors/files"
 	"muster/actors/internal/cataloghost"
@@ -51,6 +52,8 @@ type Config struct {
 	RoomDefaults map[string]*wire.RoomSettings
 	// RoomLocks are the settings that clients cannot choose, by kind.
 	RoomLocks locks.Kinds
+	// Search holds the searchable fields, by kind.
+	Search query.Kinds
 	// Quotas bound what clients can create.
 	Quotas conversations.Quotas
 	// RoomEvents are the kinds of persistent rooms whose entries are events; "*" selects all.
@@ -126,7 +129,7 @@ func New(cfg Config) (_ *Node, err error) {
 	reportLimits := cfg.Reports.WithDefaults()
 	chatConfig := &chathost.Config{
 		Defaults: cfg.RoomDefaults, Locks: cfg.RoomLocks, Events: cfg.RoomEvents, Push: cfg.Push,
-		NamedUsers: quotas.NamedUsers}
+		Search: cfg.Search, NamedUsers: quotas.NamedUsers}
 	lobbyConfig := &lobbyhost.Config{Launch: cfg.Launch, Stats: &stats.LobbyStats}
 	matchConfig := &matchhost.Config{Pools: cfg.Pools, HasEvents: chatConfig.HasEvents, Stats: &stats.TicketStats,
 		GroupViolations: &stats.Lobbies[lobby.BrokenGroup]}

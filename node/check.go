@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/actors/chat/search/query"
 	"muster/actors/match"
 	"muster/clients/wire"
 	"muster/edge"
@@ -39,6 +40,9 @@ func (c *Config) Check() error {
 		return err
 	}
 	if _, err := match.Pools(c.pools(), kinds); err != nil {
+		return err
+	}
+	if _, err := query.ParseKinds(c.Search); err != nil {
 		return err
 	}
 	if err := c.checkCluster(); err != nil {

@@ -73,6 +73,7 @@ type Config struct {
 	AudienceHook     string        `name:"audience-hook" topic:"privacy" default:"" help:"URL that Muster calls to fetch a user's contacts, if your backend stores them."`
 	RoomEvents       []string      `name:"room-events" topic:"webhooks" default:"" help:"Room kinds whose entries, such as messages, are recorded as events, or * for all kinds. Implies --events."`
 	Push             bool          `name:"push" topic:"push" default:"false" help:"Record the events push.request and push.cancel, so that your backend can notify users who are away. Implies --events."`
+	Search           []string      `name:"search" topic:"rooms" default:"" help:"Room kinds whose messages can be searched, or * for all kinds. All strings in a message's body are indexed. With KIND:POINTER, such as team:/text, only those at that JSON pointer are."`
 	LaunchHook       string        `name:"launch-hook" topic:"rooms" default:"" help:"URL that Muster calls to request a game server when a lobby starts its game."`
 	GameSecret       []string      `name:"game-secret" topic:"rooms" default:"" secret:"true" help:"Secrets for signing join tokens, instead of the key that the cluster generates. The first one signs and all are accepted. The value \"cluster\" stands for the generated key."`
 	CheckHook        string        `name:"check-hook" topic:"webhooks" default:"" help:"URL of the moderation hook, which Muster calls before it stores what a client writes to a room."`

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"muster/actors"
+	"muster/actors/chat/search/query"
 	"muster/actors/link"
 	"muster/actors/match"
 	"muster/actors/occupancy"
@@ -251,6 +252,7 @@ func (n *Node) startCore() error {
 	if n.members != nil {
 		cfg.Route, cfg.Alive, cfg.Others = n.members.Route, n.members.Alive, n.members.Others
 	}
+	cfg.Search, _ = query.ParseKinds(n.cfg.Search) // validated with the other settings
 	if cfg.RoomDefaults, err = request.RoomDefaults(n.cfg.roomDefaults()); err != nil {
 		return err
 	}

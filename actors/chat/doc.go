@@ -28,6 +28,7 @@
 //	limits.go, dedupe.go        limits and quotas; client IDs
 //	create.go, end.go           creating and ending a room
 //	state.go, history/          returning state and history
+//	search/                     the search index
 //	send.go, edit.go            sending, editing and deleting messages, also in bulk
 //	react.go, stream.go         reactions; streamed messages
 //	cast.go, files.go           transient data; attachments

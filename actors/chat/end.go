@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/schema"
+	"muster/actors/chat/search"
 	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/kernel"
@@ -65,6 +66,9 @@ func (s *Step) End() {
 	}
 	if !s.room.isDirect() { // a direct room ends only if its first message is rejected, which must change nothing
 		s.Env.Unsent.DropAll(&s.Out, s.Now)
+	}
+	if h.Search != nil {
+		search.DeleteAll(s.deleteRows)
 	}
 	ephemeral, reserved := h.Ephemeral, reservedUntil(s)
 	s.room.reset()

@@ -48,7 +48,7 @@ func (s *Step) handleMessage() kernel.Reply {
 func (s *Step) sendScheduled(m *schema.Scheduled) {
 	user, r := s.In.From, s.room.rejectUnknown()
 	s.In = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}
-	s.Env = &Env{Push: s.Env.Push, Unsent: s.Env.Unsent}
+	s.Env = &Env{Push: s.Env.Push, Unsent: s.Env.Unsent, Search: s.Env.Search, LowDisk: s.Env.LowDisk}
 	if me := s.Member(user); Participants(s, me) {
 		r = s.postMessage(me, m.Message.Send)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"muster/actors/chat/receipts"
 	"muster/actors/chat/schema"
+	"muster/actors/chat/search"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -31,6 +32,7 @@ type Room struct {
 	idle     kernel.IdleTimer
 
 	rejectedAt int64 // in a direct room: when a conversation list last refused to take it back, in Unix ms
+	indexAt    int64 // see search.Step.WakeAt
 }
 
 // Restore reads a room from its rows. The generation counts how often its shard is known to have lost history.
@@ -38,6 +40,7 @@ func Restore(id string, rows core.Rows, generation uint64) *Room {
 	r := &Room{id: id, settings: &wire.RoomSettings{}}
 	if rows.Get(kernel.HeadRow(), &r.head) {
 		rows.Get(schema.SettingsRow(), r.settings)
+		search.CheckSeal(&r.head)
 	}
 	if r.head.Generation != generation { // entries after the stored offset may have been lost
 		r.head.Generation, r.head.Began = generation, r.head.Offset

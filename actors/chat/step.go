@@ -10,6 +10,8 @@ import (
 	"muster/actors/chat/locks"
 	"muster/actors/chat/receipts"
 	"muster/actors/chat/schema"
+	"muster/actors/chat/search"
+	"muster/actors/chat/search/query"
 	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/kernel"
@@ -26,6 +28,8 @@ type Env struct {
 	Locked    locks.Set          // the settings of that kind that clients cannot choose
 	Push      bool               // push notifications are enabled
 	Unsent    files.Unsent       // the room's uploads
+	Search    *query.Fields      // nil if that kind is not searchable
+	LowDisk   bool               // set only with Search
 
 	NamedUsers       int    // the limit of Member.Named; 0 for none
 	RoomsExhausted   bool   // the caller's clients may create no more rooms
@@ -108,6 +112,7 @@ func (s *Step) Run() {
 // ms, or 0.
 func (s *Step) Finish(extensionTimer int64) {
 	enforceKeepBytes(s)
+	updateSearchIndex(s)
 	s.setTimer(extensionTimer)
 	first := s.firstPublish[:0]
 	switch {
@@ -123,6 +128,21 @@ func (s *Step) Finish(extensionTimer int64) {
 	if s.room.idle.Touch(s.time, s.In); len(s.room.members) > membersCached {
 		s.room.members = nil
 	}
+}
+
+// updateSearchIndex lets the search index follow the step's changes of the log, and do the work that is due.
+func updateSearchIndex(s *Step) {
+	if s.Env.Search == nil && s.head.Search == nil {
+		return
+	}
+	index := search.Step{
+		Now: s.Now, Timer: s.In.Timer, Head: s.head, Rows: s.Rows, Out: &s.Out, Fields: s.Env.Search,
+		LowDisk: s.Env.LowDisk, DeleteRows: s.deleteRows, WakeAt: s.room.indexAt,
+	}
+	if index.Run() {
+		s.WriteHead()
+	}
+	s.room.indexAt = index.WakeAt
 }
 
 // Write stores a row, or deletes it if the value is nil.

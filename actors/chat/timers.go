@@ -3,6 +3,7 @@ package chat
 import (
 	"time"
 
+	"muster/actors/chat/search"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -45,6 +46,7 @@ func (s *Step) setTimer(next int64) {
 	h := s.head
 	next = core.Earlier(core.Earlier(next, h.MaintenanceAt), core.Earlier(unread.RoundDue(h), s.room.reactionsDue()))
 	next = core.Earlier(next, h.DeletionAt)
+	next = core.Earlier(next, search.NextTimer(h))
 	for _, stream := range h.Streams {
 		next = core.Earlier(next, stream.EndsAt)
 	}
@@ -69,7 +71,7 @@ func (r *Room) NextDeadline(resident bool) int64 {
 		idleAt, _ := r.idle.Deadline()
 		at = idleAt.UnixMilli() + 1
 	}
-	return core.Earlier(at, core.Earlier(r.receipts.DueAt(), r.reactionsDue()))
+	return core.Earlier(core.Earlier(at, r.indexAt), core.Earlier(r.receipts.DueAt(), r.reactionsDue()))
 }
 
 // workDue returns when the work that keeps the room in memory continues, in Unix ms, or 0.

@@ -6,6 +6,7 @@ import (
 	"muster/actors/chat"
 	"muster/actors/chat/receipts"
 	"muster/actors/chat/schema"
+	"muster/actors/chat/search"
 	"muster/actors/conversations"
 	"muster/actors/directory"
 	"muster/actors/erasure"
@@ -132,6 +133,9 @@ var Kinds = []*Kind{
 	{Name: "stream tail", Place: room(schema.OfTail), Value: &schema.StreamTail{}, Erasure: ByActor},
 	{Name: "reactions", Place: room(schema.OfReactions), Value: &schema.ReactionKeys{}, Erasure: ByActor},
 	{Name: "receipts", Place: room(schema.OfReceipts), Value: &receipts.Receipts{}, Erasure: ByActor, Names: "user"},
+	{Name: "search segment", Place: room(search.OfSegment), Value: &search.Segment{}, Erasure: ByActor},
+	{Name: "search page", Place: room(search.OfPage), Value: &search.Page{}, Erasure: ByActor},
+	{Name: "search stale entry", Place: room(search.OfStale), Value: &search.Stale{}, Erasure: Anonymous},
 	{Name: "lobby dedupe", Place: room(kernel.OfDedupe), Value: &kernel.DedupeRecord{}, Erasure: Anonymous},
 	{Name: "lobby", Place: room(seating.OfHead), Value: &seating.Head{}, Erasure: ByActor, Names: "awaited user"},
 	{Name: "seat", Place: room(seating.OfSeat), Value: &seating.Seat{}, Erasure: ByActor,

@@ -67,6 +67,7 @@ type Output struct {
 	Unfinished bool // a deletion in batches has more to do: repeat the input as soon as the shard has capacity
 
 	LaterMessages int // how many messages later steps will send because of this one; they are charged to its caller
+	Work          int // microseconds of work beyond reading rows, now or later, that are charged to its caller
 
 	Effects any // what the shard must do for only this kind of actor; see EffectsOf
 }

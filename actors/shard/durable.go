@@ -259,7 +259,7 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 	if out.Wait {
 		k.waiting[d.Key] = append(k.waiting[d.Key], waiter{step, now})
 	} else {
-		work := s.Storage.work - workBefore + link.WorkPerTransfer*(len(out.Messages)+out.LaterMessages)
+		work := s.Storage.work - workBefore + out.Work + link.WorkPerTransfer*(len(out.Messages)+out.LaterMessages)
 		r.Reply = commandReply(step.Cause.GetAct(), &out.Reply, work)
 	}
 	if k.spec.Finish != nil {

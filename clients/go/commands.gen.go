@@ -245,6 +245,12 @@ func (c Commands) Histories(ctx context.Context, m *wire.Histories) (*wire.Histo
 	return r.GetHistories(), err
 }
 
+// Search finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched.
+func (c Commands) Search(ctx context.Context, m *wire.Search) (*wire.SearchReply, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Search{Search: m}})
+	return r.GetSearch(), err
+}
+
 // React adds the user's reaction to a message, or removes it. A member can react once with each key.
 func (c Commands) React(ctx context.Context, m *wire.React) (*wire.Reacted, error) {
 	m = overlay(new(wire.React), m)

@@ -104,6 +104,8 @@ func (x *Command) Name() string {
 		return "cast"
 	case *Command_Histories:
 		return "histories"
+	case *Command_Search:
+		return "search"
 	case *Command_React:
 		return "react"
 	case *Command_Receipts:
@@ -403,6 +405,8 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
 	case *Command_Histories:
 		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Command_Search:
+		b = v.Search.AppendJSON(putKey(b, start, `"search":`))
 	case *Command_React:
 		b = v.React.AppendJSON(putKey(b, start, `"react":`))
 	case *Command_Receipts:
@@ -712,6 +716,11 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_Histories{v}
 				f.end("histories", v.decodeJSON(d))
 			}
+		case "search":
+			if v := new(Search); f.alone(x.Method == nil, "search") {
+				x.Method = &Command_Search{v}
+				f.end("search", v.decodeJSON(d))
+			}
 		case "react":
 			if v := new(React); f.alone(x.Method == nil, "react") {
 				x.Method = &Command_React{v}
@@ -955,6 +964,8 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Cast.AppendJSON(putKey(b, start, `"cast":`))
 	case *Reply_Histories:
 		b = v.Histories.AppendJSON(putKey(b, start, `"histories":`))
+	case *Reply_Search:
+		b = v.Search.AppendJSON(putKey(b, start, `"search":`))
 	case *Reply_React:
 		b = v.React.AppendJSON(putKey(b, start, `"react":`))
 	case *Reply_Receipts:
@@ -1269,6 +1280,11 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(HistoriesReply); f.alone(x.Body == nil, "histories") {
 				x.Body = &Reply_Histories{v}
 				f.end("histories", v.decodeJSON(d))
+			}
+		case "search":
+			if v := new(SearchReply); f.alone(x.Body == nil, "search") {
+				x.Body = &Reply_Search{v}
+				f.end("search", v.decodeJSON(d))
 			}
 		case "react":
 			if v := new(Reacted); f.alone(x.Body == nil, "react") {
@@ -5998,6 +6014,72 @@ func (x *HistoriesReply) decodeJSON(d *jx.Decoder) error {
 		switch string(f.key()) {
 		case "pages":
 			messages(&f, 0, "pages", &x.Pages)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Search) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"query":`, x.Query)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"limit":`, x.Limit)
+	b = putString(b, start, `"after":`, x.After)
+	return append(b, '}')
+}
+
+func (x *Search) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "query":
+			f.str(0, "query", &x.Query)
+		case "room":
+			f.str(1, "room", &x.Room)
+		case "user":
+			f.str(2, "user", &x.User)
+		case "limit":
+			number(&f, 3, "limit", &x.Limit)
+		case "after":
+			f.str(4, "after", &x.After)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *SearchReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"messages":`, x.Messages)
+	b = putString(b, start, `"next":`, x.Next)
+	b = putNumber(b, start, `"skipped":`, x.Skipped)
+	return append(b, '}')
+}
+
+func (x *SearchReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "messages":
+			messages(&f, 0, "messages", &x.Messages)
+		case "next":
+			f.str(1, "next", &x.Next)
+		case "skipped":
+			number(&f, 2, "skipped", &x.Skipped)
 		default:
 			f.skip()
 		}

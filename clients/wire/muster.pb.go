@@ -757,6 +757,7 @@ type Command struct {
 	//	*Command_Delete
 	//	*Command_Cast
 	//	*Command_Histories
+	//	*Command_Search
 	//	*Command_React
 	//	*Command_Receipts
 	//	*Command_Append
@@ -1286,6 +1287,15 @@ func (x *Command) GetHistories() *Histories {
 	return nil
 }
 
+func (x *Command) GetSearch() *Search {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Search); ok {
+			return x.Search
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetReact() *React {
 	if x != nil {
 		if x, ok := x.Method.(*Command_React); ok {
@@ -1711,6 +1721,10 @@ type Command_Histories struct {
 	Histories *Histories `protobuf:"bytes,43,opt,name=histories,proto3,oneof"`
 }
 
+type Command_Search struct {
+	Search *Search `protobuf:"bytes,200,opt,name=search,proto3,oneof"`
+}
+
 type Command_React struct {
 	React *React `protobuf:"bytes,44,opt,name=react,proto3,oneof"`
 }
@@ -1909,6 +1923,8 @@ func (*Command_Cast) isCommand_Method() {}
 
 func (*Command_Histories) isCommand_Method() {}
 
+func (*Command_Search) isCommand_Method() {}
+
 func (*Command_React) isCommand_Method() {}
 
 func (*Command_Receipts) isCommand_Method() {}
@@ -2017,6 +2033,7 @@ type Reply struct {
 	//	*Reply_Delete
 	//	*Reply_Cast
 	//	*Reply_Histories
+	//	*Reply_Search
 	//	*Reply_React
 	//	*Reply_Receipts
 	//	*Reply_Append
@@ -2550,6 +2567,15 @@ func (x *Reply) GetHistories() *HistoriesReply {
 	return nil
 }
 
+func (x *Reply) GetSearch() *SearchReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Search); ok {
+			return x.Search
+		}
+	}
+	return nil
+}
+
 func (x *Reply) GetReact() *Reacted {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_React); ok {
@@ -2983,6 +3009,10 @@ type Reply_Histories struct {
 	Histories *HistoriesReply `protobuf:"bytes,49,opt,name=histories,proto3,oneof"`
 }
 
+type Reply_Search struct {
+	Search *SearchReply `protobuf:"bytes,200,opt,name=search,proto3,oneof"`
+}
+
 type Reply_React struct {
 	React *Reacted `protobuf:"bytes,50,opt,name=react,proto3,oneof"`
 }
@@ -3184,6 +3214,8 @@ func (*Reply_Delete) isReply_Body() {}
 func (*Reply_Cast) isReply_Body() {}
 
 func (*Reply_Histories) isReply_Body() {}
+
+func (*Reply_Search) isReply_Body() {}
 
 func (*Reply_React) isReply_Body() {}
 
@@ -13651,6 +13683,155 @@ func (x *HistoriesReply) GetPages() []*HistoryReply {
 	return nil
 }
 
+// Search finds messages in one room, or in all of the user's conversations. It returns only what `history` would
+// return to the same user. The server's setting `search` selects the kinds of rooms that can be searched.
+type Search struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also
+	// matches as a prefix. Case and accents are ignored.
+	Query string `protobuf:"bytes,1,opt,name=query,proto3" json:"query,omitempty"`
+	// The room to search. Without `room` and `user`, Muster searches all of the user's conversations.
+	Room string `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
+	// Search the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	// The maximum number of messages to return. At most 100; defaults to 20.
+	Limit uint32 `protobuf:"varint,4,opt,name=limit,proto3" json:"limit,omitempty"`
+	// The pagination cursor: the `next` value of the previous page of the same search.
+	After         string `protobuf:"bytes,5,opt,name=after,proto3" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Search) Reset() {
+	*x = Search{}
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Search) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Search) ProtoMessage() {}
+
+func (x *Search) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Search.ProtoReflect.Descriptor instead.
+func (*Search) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+}
+
+func (x *Search) GetQuery() string {
+	if x != nil {
+		return x.Query
+	}
+	return ""
+}
+
+func (x *Search) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Search) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Search) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *Search) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+// SearchReply is a page of search results.
+type SearchReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The matching messages with their current content, newest first.
+	Messages []*RoomMessage `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	// The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can be
+	// short or even empty, because the work for one page is limited.
+	Next string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
+	// The number of conversations that were left out because their kind is not searchable. Each is counted on one page.
+	Skipped       uint32 `protobuf:"varint,3,opt,name=skipped,proto3" json:"skipped,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SearchReply) Reset() {
+	*x = SearchReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SearchReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SearchReply) ProtoMessage() {}
+
+func (x *SearchReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SearchReply.ProtoReflect.Descriptor instead.
+func (*SearchReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+}
+
+func (x *SearchReply) GetMessages() []*RoomMessage {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *SearchReply) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
+func (x *SearchReply) GetSkipped() uint32 {
+	if x != nil {
+		return x.Skipped
+	}
+	return 0
+}
+
 // RoomOffset is a position in a room's log.
 type RoomOffset struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -13664,7 +13845,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13676,7 +13857,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13689,7 +13870,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -13723,7 +13904,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13735,7 +13916,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13748,7 +13929,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Read) GetRoom() string {
@@ -13793,7 +13974,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13805,7 +13986,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13818,7 +13999,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -13848,7 +14029,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13860,7 +14041,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13873,7 +14054,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -13934,7 +14115,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13946,7 +14127,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13959,7 +14140,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -14082,7 +14263,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14094,7 +14275,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14107,7 +14288,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -14153,7 +14334,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14165,7 +14346,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14178,7 +14359,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -14255,7 +14436,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14267,7 +14448,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14280,7 +14461,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -14437,7 +14618,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14449,7 +14630,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14462,7 +14643,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -14681,7 +14862,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14693,7 +14874,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14706,7 +14887,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -14736,7 +14917,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14748,7 +14929,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14761,7 +14942,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -14791,7 +14972,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14803,7 +14984,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14816,7 +14997,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -14856,7 +15037,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14868,7 +15049,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14881,7 +15062,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -14945,7 +15126,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14957,7 +15138,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14970,7 +15151,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Contact) GetUser() string {
@@ -15005,7 +15186,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15017,7 +15198,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15030,7 +15211,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -15053,7 +15234,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15065,7 +15246,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15078,7 +15259,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -15108,7 +15289,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15120,7 +15301,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15133,7 +15314,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -15173,7 +15354,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15185,7 +15366,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15198,7 +15379,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -15260,7 +15441,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15272,7 +15453,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15285,7 +15466,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Block) GetAdd() []string {
@@ -15338,7 +15519,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15350,7 +15531,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15363,7 +15544,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Publish) GetUser() string {
@@ -15428,7 +15609,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15440,7 +15621,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15453,7 +15634,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -15491,7 +15672,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15503,7 +15684,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15516,7 +15697,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -15560,7 +15741,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15572,7 +15753,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15585,7 +15766,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -15625,7 +15806,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15637,7 +15818,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15650,7 +15831,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -15706,7 +15887,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15718,7 +15899,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15731,7 +15912,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Device) GetProvider() string {
@@ -15772,7 +15953,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15784,7 +15965,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15797,7 +15978,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -15811,7 +15992,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15823,7 +16004,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15836,7 +16017,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -15867,7 +16048,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15879,7 +16060,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15892,7 +16073,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -15946,7 +16127,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15958,7 +16139,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15971,7 +16152,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -16025,7 +16206,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16037,7 +16218,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16050,7 +16231,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -16141,7 +16322,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16153,7 +16334,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16166,7 +16347,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Occupant) GetUser() string {
@@ -16210,7 +16391,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16222,7 +16403,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16235,7 +16416,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -16290,7 +16471,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16302,7 +16483,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16315,7 +16496,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Presence) GetUser() string {
@@ -16433,7 +16614,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16445,7 +16626,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16458,7 +16639,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -16508,7 +16689,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16520,7 +16701,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16533,7 +16714,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -16600,7 +16781,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16612,7 +16793,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16625,7 +16806,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -16697,7 +16878,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16709,7 +16890,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16722,7 +16903,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -16755,7 +16936,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16767,7 +16948,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16780,7 +16961,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -16821,7 +17002,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16833,7 +17014,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16846,7 +17027,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -16888,7 +17069,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16900,7 +17081,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16913,7 +17094,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -16976,7 +17157,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16988,7 +17169,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17001,7 +17182,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -17283,7 +17464,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xacv\n" +
+	"\x04NONE\x10\x02\"\xefy\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -17412,7 +17593,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.H\x00R\x06delete\x12\xc4\x01\n" +
 	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\x9c\x01\x9a\xb5\x18\x06\b\x03\x10\x03\x18\x00\xa2\xb5\x18\x8d\x01\n" +
 	"\x04cast\x12\x1bPOST /v1/rooms/{room}/casts\x1a)Send transient data to a room's occupants\"=A cast is not stored. Each occupant receives it at most once.H\x00R\x04cast\x12B\n" +
-	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12\x8e\x01\n" +
+	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12\xc0\x03\n" +
+	"\x06search\x18\xc8\x01 \x01(\v2\x11.muster.v1.SearchB\x91\x03\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\xc4\x01\n" +
+	"\vsearch-room\x12\x1bGET /v1/rooms/{room}/search\x1a\x18Search a room's messages\"~Returns the messages that contain all words of the query, newest first. The server's setting search must list the room's kind.\xa2\xb5\x18\xb5\x01\n" +
+	"\x14search-conversations\x12\x1aPOST /v1/users/{id}/search\x1a\x1dSearch a user's conversations\"bReturns the messages that contain all words of the query and that the user can read, newest first.H\x00R\x06search\x12\x8e\x01\n" +
 	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactBd\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18T\n" +
 	"\x05react\x121POST /v1/rooms/{room}/messages/{offset}/reactions\x1a\x18Add or remove a reactionH\x00R\x05react\x12\x97\x01\n" +
 	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsBd\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18V\n" +
@@ -17477,7 +17662,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.H\x00R\x05unpin\x12\xc7\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\x9f\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8e\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.H\x00R\x04pinsB\b\n" +
-	"\x06method\"\xc8\x1f\n" +
+	"\x06method\"\xfb\x1f\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -17539,7 +17724,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04edit\x18* \x01(\v2\x14.muster.v1.SendReplyH\x00R\x04edit\x12.\n" +
 	"\x06delete\x18+ \x01(\v2\x14.muster.v1.SendReplyH\x00R\x06delete\x12&\n" +
 	"\x04cast\x18, \x01(\v2\x10.muster.v1.EmptyH\x00R\x04cast\x129\n" +
-	"\thistories\x181 \x01(\v2\x19.muster.v1.HistoriesReplyH\x00R\thistories\x12*\n" +
+	"\thistories\x181 \x01(\v2\x19.muster.v1.HistoriesReplyH\x00R\thistories\x121\n" +
+	"\x06search\x18\xc8\x01 \x01(\v2\x16.muster.v1.SearchReplyH\x00R\x06search\x12*\n" +
 	"\x05react\x182 \x01(\v2\x12.muster.v1.ReactedH\x00R\x05react\x126\n" +
 	"\breceipts\x183 \x01(\v2\x18.muster.v1.ReceiptsReplyH\x00R\breceipts\x120\n" +
 	"\x06append\x184 \x01(\v2\x16.muster.v1.AppendReplyH\x00R\x06append\x129\n" +
@@ -18417,7 +18603,17 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05rooms\x18\x01 \x03(\v2\x15.muster.v1.RoomOffsetB\x04\xa8\xb5\x18\x01R\x05rooms\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\"E\n" +
 	"\x0eHistoriesReply\x123\n" +
-	"\x05pages\x18\x01 \x03(\v2\x17.muster.v1.HistoryReplyB\x04\xa8\xb5\x18\x01R\x05pages\"<\n" +
+	"\x05pages\x18\x01 \x03(\v2\x17.muster.v1.HistoryReplyB\x04\xa8\xb5\x18\x01R\x05pages\"x\n" +
+	"\x06Search\x12\x1a\n" +
+	"\x05query\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05query\x12\x12\n" +
+	"\x04room\x18\x02 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12\x14\n" +
+	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x14\n" +
+	"\x05after\x18\x05 \x01(\tR\x05after\"o\n" +
+	"\vSearchReply\x122\n" +
+	"\bmessages\x18\x01 \x03(\v2\x16.muster.v1.RoomMessageR\bmessages\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\x12\x18\n" +
+	"\askipped\x18\x03 \x01(\rR\askipped\"<\n" +
 	"\n" +
 	"RoomOffset\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
@@ -18749,7 +18945,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 173)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 175)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -18891,48 +19087,50 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*History)(nil),                   // 137: muster.v1.History
 	(*Histories)(nil),                 // 138: muster.v1.Histories
 	(*HistoriesReply)(nil),            // 139: muster.v1.HistoriesReply
-	(*RoomOffset)(nil),                // 140: muster.v1.RoomOffset
-	(*Read)(nil),                      // 141: muster.v1.Read
-	(*Conversations)(nil),             // 142: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 143: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 144: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 145: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 146: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 147: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 148: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 149: muster.v1.Reload
-	(*Trimmed)(nil),                   // 150: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 151: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 152: muster.v1.MemberChange
-	(*Contact)(nil),                   // 153: muster.v1.Contact
-	(*ContactReply)(nil),              // 154: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 155: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 156: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 157: muster.v1.ContactRow
-	(*Block)(nil),                     // 158: muster.v1.Block
-	(*Publish)(nil),                   // 159: muster.v1.Publish
-	(*PublishReply)(nil),              // 160: muster.v1.PublishReply
-	(*Ack)(nil),                       // 161: muster.v1.Ack
-	(*RoomAck)(nil),                   // 162: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 163: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 164: muster.v1.Device
-	(*WebpushKey)(nil),                // 165: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 166: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 167: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 168: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 169: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 170: muster.v1.Occupant
-	(*DeviceState)(nil),               // 171: muster.v1.DeviceState
-	(*Presence)(nil),                  // 172: muster.v1.Presence
-	(*Self)(nil),                      // 173: muster.v1.Self
-	(*TypingPush)(nil),                // 174: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 175: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 176: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 177: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 178: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 179: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 180: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 181: google.protobuf.FieldOptions
+	(*Search)(nil),                    // 140: muster.v1.Search
+	(*SearchReply)(nil),               // 141: muster.v1.SearchReply
+	(*RoomOffset)(nil),                // 142: muster.v1.RoomOffset
+	(*Read)(nil),                      // 143: muster.v1.Read
+	(*Conversations)(nil),             // 144: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 145: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 146: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 147: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 148: muster.v1.ConversationSet
+	(*HistoryReply)(nil),              // 149: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 150: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 151: muster.v1.Reload
+	(*Trimmed)(nil),                   // 152: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 153: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 154: muster.v1.MemberChange
+	(*Contact)(nil),                   // 155: muster.v1.Contact
+	(*ContactReply)(nil),              // 156: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 157: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 158: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 159: muster.v1.ContactRow
+	(*Block)(nil),                     // 160: muster.v1.Block
+	(*Publish)(nil),                   // 161: muster.v1.Publish
+	(*PublishReply)(nil),              // 162: muster.v1.PublishReply
+	(*Ack)(nil),                       // 163: muster.v1.Ack
+	(*RoomAck)(nil),                   // 164: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 165: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 166: muster.v1.Device
+	(*WebpushKey)(nil),                // 167: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 168: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 169: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 170: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 171: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 172: muster.v1.Occupant
+	(*DeviceState)(nil),               // 173: muster.v1.DeviceState
+	(*Presence)(nil),                  // 174: muster.v1.Presence
+	(*Self)(nil),                      // 175: muster.v1.Self
+	(*TypingPush)(nil),                // 176: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 177: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 178: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 179: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 180: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 181: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 182: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 183: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -18955,13 +19153,13 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
 	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
 	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	153, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	155, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	158, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	159, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	161, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	163, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	164, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	155, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	157, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	160, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	161, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	163, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	165, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	166, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
 	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
 	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
 	99,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
@@ -18977,9 +19175,9 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	83,  // 39: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
 	84,  // 40: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
 	96,  // 41: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	141, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
-	142, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	146, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	143, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
+	144, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	148, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
 	44,  // 45: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
 	92,  // 46: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
 	102, // 47: muster.v1.Command.upload:type_name -> muster.v1.Upload
@@ -18988,247 +19186,250 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	109, // 50: muster.v1.Command.delete:type_name -> muster.v1.Delete
 	135, // 51: muster.v1.Command.cast:type_name -> muster.v1.Cast
 	138, // 52: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	119, // 53: muster.v1.Command.react:type_name -> muster.v1.React
-	126, // 54: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	129, // 55: muster.v1.Command.append:type_name -> muster.v1.Append
-	132, // 56: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	91,  // 57: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	85,  // 58: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	86,  // 59: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	87,  // 60: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	88,  // 61: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	89,  // 62: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	49,  // 63: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	51,  // 64: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	52,  // 65: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	165, // 66: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	77,  // 67: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	58,  // 68: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	61,  // 69: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	62,  // 70: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	68,  // 71: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	70,  // 72: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	73,  // 73: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	65,  // 74: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	122, // 75: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	123, // 76: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	124, // 77: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	13,  // 78: muster.v1.Reply.error:type_name -> muster.v1.Error
-	16,  // 79: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	18,  // 80: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	12,  // 81: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	21,  // 82: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	23,  // 83: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	25,  // 84: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	12,  // 85: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	12,  // 86: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	12,  // 87: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	12,  // 88: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	12,  // 89: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	12,  // 90: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	12,  // 91: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	36,  // 92: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	12,  // 93: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	39,  // 94: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	154, // 95: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	156, // 96: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	12,  // 97: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	160, // 98: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	12,  // 99: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	12,  // 100: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	12,  // 101: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	180, // 102: muster.v1.Reply.push:type_name -> muster.v1.Push
-	42,  // 103: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	42,  // 104: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	100, // 105: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	147, // 106: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	42,  // 107: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	12,  // 108: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	42,  // 109: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	42,  // 110: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	97,  // 111: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	94,  // 112: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	111, // 113: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	113, // 114: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	115, // 115: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	118, // 116: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	12,  // 117: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	144, // 118: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	143, // 119: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	12,  // 120: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	42,  // 121: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	12,  // 122: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	103, // 123: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	106, // 124: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	100, // 125: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	100, // 126: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	12,  // 127: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	139, // 128: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	120, // 129: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	127, // 130: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	130, // 131: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	133, // 132: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	12,  // 133: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	42,  // 134: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	42,  // 135: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	42,  // 136: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	42,  // 137: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	90,  // 138: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	12,  // 139: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	42,  // 140: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	12,  // 141: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	166, // 142: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	79,  // 143: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	59,  // 144: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	63,  // 145: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	12,  // 146: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	69,  // 147: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	72,  // 148: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	12,  // 149: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	66,  // 150: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	12,  // 151: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	12,  // 152: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	125, // 153: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	80,  // 154: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 155: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	35,  // 156: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	15,  // 157: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	172, // 158: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	36,  // 159: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	173, // 160: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	167, // 161: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	143, // 162: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	172, // 163: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	172, // 164: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	31,  // 165: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	31,  // 166: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	31,  // 167: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	31,  // 168: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	31,  // 169: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	31,  // 170: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	31,  // 171: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	33,  // 172: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	31,  // 173: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	170, // 174: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	13,  // 175: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	170, // 176: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	45,  // 177: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	43,  // 178: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	48,  // 179: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	45,  // 180: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	43,  // 181: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	53,  // 182: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	56,  // 183: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	45,  // 184: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	43,  // 185: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	46,  // 186: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	47,  // 187: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	50,  // 188: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	48,  // 189: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	54,  // 190: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	55,  // 191: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	57,  // 192: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	60,  // 193: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	63,  // 194: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	63,  // 195: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	64,  // 196: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	81,  // 197: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	64,  // 198: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	63,  // 199: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	67,  // 200: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	71,  // 201: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 202: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	75,  // 203: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	77,  // 204: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	78,  // 205: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	76,  // 206: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 207: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 208: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	78,  // 209: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	80,  // 210: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	81,  // 211: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	95,  // 212: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	45,  // 213: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	98,  // 214: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	101, // 215: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	104, // 216: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	107, // 217: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	101, // 218: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	118, // 219: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	148, // 220: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	121, // 221: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	148, // 222: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	134, // 223: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	99,  // 224: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	140, // 225: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	147, // 226: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	144, // 227: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	148, // 228: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	145, // 229: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	128, // 230: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	148, // 231: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 232: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	128, // 233: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	152, // 234: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	101, // 235: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	151, // 236: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	121, // 237: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	120, // 238: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 239: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	149, // 240: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	45,  // 241: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 242: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 243: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	157, // 244: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	157, // 245: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	162, // 246: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	169, // 247: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	168, // 248: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 249: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 250: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 251: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 252: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 253: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	171, // 254: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 255: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	172, // 256: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 257: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 258: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	170, // 259: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	170, // 260: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	176, // 261: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 262: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	172, // 263: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	173, // 264: muster.v1.Push.self:type_name -> muster.v1.Self
-	174, // 265: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	175, // 266: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	177, // 267: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	178, // 268: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	179, // 269: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	167, // 270: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	157, // 271: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	148, // 272: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	144, // 273: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	136, // 274: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	128, // 275: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	120, // 276: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	131, // 277: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	79,  // 278: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	63,  // 279: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	150, // 280: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	181, // 281: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	181, // 282: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	181, // 283: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	181, // 284: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	181, // 285: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	181, // 286: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 287: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 288: muster.v1.http:type_name -> muster.v1.Route
-	289, // [289:289] is the sub-list for method output_type
-	289, // [289:289] is the sub-list for method input_type
-	287, // [287:289] is the sub-list for extension type_name
-	281, // [281:287] is the sub-list for extension extendee
-	0,   // [0:281] is the sub-list for field type_name
+	140, // 53: muster.v1.Command.search:type_name -> muster.v1.Search
+	119, // 54: muster.v1.Command.react:type_name -> muster.v1.React
+	126, // 55: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	129, // 56: muster.v1.Command.append:type_name -> muster.v1.Append
+	132, // 57: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	91,  // 58: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	85,  // 59: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	86,  // 60: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	87,  // 61: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	88,  // 62: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	89,  // 63: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	49,  // 64: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	51,  // 65: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	52,  // 66: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	167, // 67: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	77,  // 68: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	58,  // 69: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	61,  // 70: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	62,  // 71: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	68,  // 72: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	70,  // 73: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	73,  // 74: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	65,  // 75: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	122, // 76: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	123, // 77: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	124, // 78: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	13,  // 79: muster.v1.Reply.error:type_name -> muster.v1.Error
+	16,  // 80: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	18,  // 81: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	12,  // 82: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	21,  // 83: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	23,  // 84: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	25,  // 85: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	12,  // 86: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	12,  // 87: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	12,  // 88: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	12,  // 89: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	12,  // 90: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	12,  // 91: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	12,  // 92: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	36,  // 93: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	12,  // 94: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	39,  // 95: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	156, // 96: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	158, // 97: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	12,  // 98: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	162, // 99: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	12,  // 100: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	12,  // 101: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	12,  // 102: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	182, // 103: muster.v1.Reply.push:type_name -> muster.v1.Push
+	42,  // 104: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	42,  // 105: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	100, // 106: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	149, // 107: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	42,  // 108: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	12,  // 109: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	42,  // 110: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	42,  // 111: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	97,  // 112: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	94,  // 113: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	111, // 114: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	113, // 115: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	115, // 116: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	118, // 117: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	12,  // 118: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	146, // 119: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	145, // 120: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	12,  // 121: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	42,  // 122: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	12,  // 123: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	103, // 124: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	106, // 125: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	100, // 126: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	100, // 127: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	12,  // 128: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	139, // 129: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	141, // 130: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	120, // 131: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	127, // 132: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	130, // 133: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	133, // 134: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	12,  // 135: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	42,  // 136: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	42,  // 137: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	42,  // 138: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	42,  // 139: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	90,  // 140: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	12,  // 141: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	42,  // 142: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	12,  // 143: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	168, // 144: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	79,  // 145: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	59,  // 146: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	63,  // 147: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	12,  // 148: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	69,  // 149: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	72,  // 150: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	12,  // 151: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	66,  // 152: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	12,  // 153: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	12,  // 154: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	125, // 155: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	80,  // 156: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 157: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	35,  // 158: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	15,  // 159: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	174, // 160: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	36,  // 161: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	175, // 162: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	169, // 163: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	145, // 164: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	174, // 165: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	174, // 166: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	31,  // 167: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	31,  // 168: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	31,  // 169: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	31,  // 170: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	31,  // 171: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	31,  // 172: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	31,  // 173: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	33,  // 174: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	31,  // 175: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	172, // 176: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	13,  // 177: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	172, // 178: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	45,  // 179: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	43,  // 180: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	48,  // 181: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	45,  // 182: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	43,  // 183: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	53,  // 184: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	56,  // 185: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	45,  // 186: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	43,  // 187: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	46,  // 188: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	47,  // 189: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	50,  // 190: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	48,  // 191: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	54,  // 192: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	55,  // 193: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	57,  // 194: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	60,  // 195: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	63,  // 196: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	63,  // 197: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	64,  // 198: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	81,  // 199: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	64,  // 200: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	63,  // 201: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	67,  // 202: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	71,  // 203: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	48,  // 204: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	75,  // 205: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	77,  // 206: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	78,  // 207: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	76,  // 208: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	45,  // 209: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	43,  // 210: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	78,  // 211: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	80,  // 212: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	81,  // 213: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	95,  // 214: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	45,  // 215: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	98,  // 216: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	101, // 217: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	104, // 218: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	107, // 219: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	101, // 220: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	118, // 221: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	150, // 222: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	121, // 223: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	150, // 224: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	134, // 225: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	99,  // 226: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	142, // 227: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	149, // 228: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	150, // 229: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	146, // 230: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	150, // 231: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	147, // 232: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	128, // 233: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	150, // 234: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 235: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	128, // 236: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	154, // 237: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	101, // 238: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	153, // 239: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	121, // 240: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	120, // 241: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	53,  // 242: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	151, // 243: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	45,  // 244: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	43,  // 245: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	54,  // 246: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	159, // 247: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	159, // 248: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	164, // 249: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	171, // 250: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	170, // 251: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 252: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 253: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 254: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 255: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 256: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	173, // 257: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 258: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	174, // 259: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	27,  // 260: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	32,  // 261: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	172, // 262: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	172, // 263: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	178, // 264: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 265: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	174, // 266: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	175, // 267: muster.v1.Push.self:type_name -> muster.v1.Self
+	176, // 268: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	177, // 269: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	179, // 270: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	180, // 271: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	181, // 272: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	169, // 273: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	159, // 274: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	150, // 275: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	146, // 276: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	136, // 277: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	128, // 278: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	120, // 279: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	131, // 280: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	79,  // 281: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	63,  // 282: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	152, // 283: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	183, // 284: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	183, // 285: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	183, // 286: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	183, // 287: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	183, // 288: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	183, // 289: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 290: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 291: muster.v1.http:type_name -> muster.v1.Route
+	292, // [292:292] is the sub-list for method output_type
+	292, // [292:292] is the sub-list for method input_type
+	290, // [290:292] is the sub-list for extension type_name
+	284, // [284:290] is the sub-list for extension extendee
+	0,   // [0:284] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -19287,6 +19488,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Delete)(nil),
 		(*Command_Cast)(nil),
 		(*Command_Histories)(nil),
+		(*Command_Search)(nil),
 		(*Command_React)(nil),
 		(*Command_Receipts)(nil),
 		(*Command_Append)(nil),
@@ -19365,6 +19567,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Delete)(nil),
 		(*Reply_Cast)(nil),
 		(*Reply_Histories)(nil),
+		(*Reply_Search)(nil),
 		(*Reply_React)(nil),
 		(*Reply_Receipts)(nil),
 		(*Reply_Append)(nil),
@@ -19400,14 +19603,14 @@ func file_clients_wire_muster_proto_init() {
 	file_clients_wire_muster_proto_msgTypes[58].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[80].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[129].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[138].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[140].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   173,
+			NumMessages:   175,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

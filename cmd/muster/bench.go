@@ -35,6 +35,7 @@ Scenarios:
   lobby    lobbies under game load, and compared with Colyseus (run "make colyseus" first)
   match    waits, team balance and CPU of matchmaking, simulated in virtual time without a server
   abuse    one account sends every command at its highest rate and size, beside ordinary users
+  search   latency of message search in a million messages, and the CPU and disk that its index adds
 
 The command fails if an update is lost or a client ends with the wrong state.
 See docs/internals/performance.md for the method and published results.`
@@ -76,7 +77,7 @@ func benchCommand() *cobra.Command {
 	f.BoolVar(&opt.Half, "half", false, "watch, churn: run at half of the server's maximum rate")
 	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
 	f.StringVar(&opt.Part, "part", "", "run only one part. room: large, paced, small, connect, pages;\n"+
-		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers")
+		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; search: cost, latency")
 	f.StringVar(&opt.Command, "command", "", "abuse: send only this command, or \"each\" for one run per command")
 	f.IntVar(&opt.Cores, "cores", 0,
 		"number of core nodes for across (default 1) and lobby (3); maximum for cluster (9)")

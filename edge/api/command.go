@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -51,6 +52,9 @@ func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) *ht
 		x.Finish(&wire.Reply{Body: &wire.Reply_RoomList{RoomList: page}}, err)
 	case lobby.Handles(c):
 		(&lobby.Join{Run: &x.Run, From: from, Directory: a.directory(ctx)}).Start()
+	case c.GetSearch() != nil:
+		x.Transport = httpSearch{x}
+		x.Search(from, nil, func() bool { return ctx.Err() == nil })
 	default:
 		x.Start(from, nil)
 	}
@@ -116,6 +120,17 @@ func (*httpCommand) Refusal(d *link.Down) *wire.Error { return request.Refusal(d
 func (x *httpCommand) Finish(reply *wire.Reply, err *wire.Error) {
 	if x.reply = reply; err != nil {
 		x.err = errorOf(err)
+	}
+}
+
+// httpSearch is the transport of a search, which queries many rooms at a time.
+type httpSearch struct{ *httpCommand }
+
+func (x httpSearch) Gather(queries []*link.Up, then func([]*link.Down)) {
+	responses, errs := make([]*link.Down, len(queries)), make([]error, len(queries))
+	parallel(len(queries), func(i int) { responses[i], errs[i] = x.api.call(x.ctx, queries[i]) })
+	if x.err = cmp.Or(errs...); x.err == nil {
+		then(responses)
 	}
 }
 

@@ -422,6 +422,39 @@ func (a *API) addCommandRoutes() {
 	})
 
 	handle(a, huma.Operation{
+		OperationID: "search-room", Method: "GET", Path: "/v1/rooms/{room}/search", Tags: []string{"persistent rooms"},
+		Summary:     "Search a room's messages",
+		Description: "Returns the messages that contain all words of the query, newest first. The server's setting search must list the room's kind.",
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		Query string `query:"query" doc:"The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also matches as a prefix. Case and accents are ignored."`
+		Limit uint32 `query:"limit" doc:"The maximum number of messages to return. At most 100; defaults to 20."`
+		After string `query:"after" doc:"The pagination cursor: the next value of the previous page of the same search."`
+	}) (reply[wire.SearchReply, *wire.SearchReply], error) {
+		m := new(wire.Search)
+		m.Room = in.Room
+		m.Query = in.Query
+		m.Limit = in.Limit
+		m.After = in.After
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Search{Search: m}})
+		return reply[wire.SearchReply, *wire.SearchReply]{r.GetSearch()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "search-conversations", Method: "POST", Path: "/v1/users/{id}/search", Tags: []string{"persistent rooms"},
+		Summary:     "Search a user's conversations",
+		Description: "Returns the messages that contain all words of the query and that the user can read, newest first.",
+		RequestBody: commandBody(new(wire.Search)),
+	}, func(ctx context.Context, in *struct {
+		UserPath
+		Body command[wire.Search, *wire.Search]
+	}) (reply[wire.SearchReply, *wire.SearchReply], error) {
+		m := in.Body.message()
+		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Search{Search: m}})
+		return reply[wire.SearchReply, *wire.SearchReply]{r.GetSearch()}, err
+	})
+
+	handle(a, huma.Operation{
 		OperationID: "react", Method: "POST", Path: "/v1/rooms/{room}/messages/{offset}/reactions", Tags: []string{"persistent rooms"},
 		Summary:     "Add or remove a reaction",
 		Description: "",

@@ -50,8 +50,11 @@ func (s *Socket) RejectWork(id uint64, wait time.Duration) {
 
 // HasSpareWork reports whether the user has at least half of their budget left. Background work requires that, so that
 // it never causes a command to be rejected.
-func (s *Socket) HasSpareWork() bool {
-	return s.server.workWait(s.User.work.v.Load(), workBurst/2) == 0
+func (s *Socket) HasSpareWork() bool { return s.SpareWorkWait() == 0 }
+
+// SpareWorkWait returns how long it takes until HasSpareWork is true.
+func (s *Socket) SpareWorkWait() time.Duration {
+	return s.server.workWait(s.User.work.v.Load(), workBurst/2)
 }
 
 // WorkWait is Socket.WorkWait for a user who may have no socket.

@@ -3,6 +3,7 @@ package request
 import (
 	"cmp"
 
+	"muster/actors/chat/search/query"
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -56,4 +57,42 @@ func RoomAck(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
 func CheckRewrite(text, preview string) *Fault {
 	upgraded := Caller{AnyUser: func() bool { return true }}
 	return cmp.Or(checkBody(upgraded, text).In("body"), checkPreview(preview))
+}
+
+// The bounds of a search.
+const (
+	MaxSearchLimit = 100  // messages in a page
+	MaxSearchRooms = 3000 // conversations; a cursor for more might not fit into a frame
+)
+
+func checkSearch(from Caller, m *wire.Search) *Fault {
+	switch _, err := query.Parse(m.Query); {
+	case !from.AnyUser():
+		return NotUpgraded("search")
+	case err != nil:
+		return Bad("search.query: %v", err)
+	case m.Limit > MaxSearchLimit:
+		return Over("search.limit: must be at most %d", MaxSearchLimit)
+	case m.Room == "" && m.User == "" && from.User != "":
+		return nil
+	}
+	return checkRoomOrUser(from, m.Room, m.User).In("search")
+}
+
+// SearchedRoom returns the room that a search names, or "" if it is for all of the caller's conversations.
+func SearchedRoom(from Caller, m *wire.Search) string {
+	if m.User != "" {
+		return wire.DirectRoom(from.User, m.User)
+	}
+	return m.Room
+}
+
+// SearchStep returns the message for one step of a search in m.Room. sharing is the number of steps that its shard
+// receives together, and that share the work of one.
+func SearchStep(from Caller, m *wire.Search, sharing int) *link.Up {
+	c := &wire.Command{Method: &wire.Command_Search{Search: m}}
+	up := Of(c).forward(from, c)
+	up.Shard = link.ShardOf(from.App, link.KindRoom, m.Room)
+	up.GetAct().Room, up.GetAct().Pages = m.Room, uint32(sharing)
+	return up
 }

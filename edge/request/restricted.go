@@ -68,6 +68,9 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 		return o.Has(wire.ReportedRoom(from.User, m.Report))
 	case *wire.Command_RoomJoin:
 		return o.mayFind(m.RoomJoin)
+	case *wire.Command_Search: // a search of all conversations leaves out the others
+		room := SearchedRoom(from, m.Search)
+		return room == "" || o.Has(room)
 	case *wire.Command_Histories:
 		return !slices.ContainsFunc(m.Histories.Rooms, func(at *wire.RoomOffset) bool { return !o.Has(at.Room) })
 	}

@@ -84,6 +84,7 @@ func (sv *Service) commandTable() map[string]commandHandler {
 		"typing":        sv.chat.TypingCommand,
 		"conversations": sv.chat.ConversationsCommand,
 		"histories":     sv.historiesCommand,
+		"search":        sv.searchCommand,
 		"lobby.list":    sv.lobbyListCommand,
 	}
 }

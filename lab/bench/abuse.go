@@ -26,7 +26,7 @@ var abuseFlags = []string{
 	"--max-created-rooms=20", "--max-created-lobbies=20", "--max-added-conversations=5", "--max-named-users=2000",
 	"--max-user-files=200",
 	"--max-contacts=200", "--max-notify-when=200", "--room-defaults=*:keep_bytes=1MiB,duel:lobby.group=duel",
-	"--pools=duel:max=2", "--listed-rooms=chat", "--max-reports=20",
+	"--pools=duel:max=2", "--listed-rooms=chat", "--max-reports=20", "--search=*",
 }
 
 const (

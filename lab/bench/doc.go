@@ -33,4 +33,5 @@
 //	colyseus.go, colyseus.mjs                           lobbies beside Colyseus
 //	match.go                                            matchmaking, simulated by package matchsim
 //	abuse.go, abuse/                                    one hostile account beside ordinary users
+//	search.go, corpus/                                  message search; the generated messages
 package bench

@@ -221,7 +221,10 @@ func (r *runner) restart(res *Result, dir string, million float64) error {
 }
 
 // diskUse is what Compact prints, bytes.
-type diskUse struct{ Rows, All int64 }
+type diskUse struct {
+	Rows, All int64
+	Actors    int64 // the part of Rows that durable actors such as rooms hold, without their client IDs
+}
 
 // Compact rewrites the files of a data directory and tells what they take.
 func Compact(dir string, out io.Writer) error {
@@ -240,7 +243,11 @@ func Compact(dir string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		use.Rows += int64(n)
+		actors, err := db.EstimateDiskUsage(append(prefix[:5:5], 4, 'r'), append(prefix[:5:5], 4, 'r'+1))
+		if err != nil {
+			return err
+		}
+		use.Rows, use.Actors = use.Rows+int64(n), use.Actors+int64(actors)
 	}
 	if err := db.Close(); err != nil {
 		return err

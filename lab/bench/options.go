@@ -8,7 +8,7 @@ import (
 // Scenarios in the order in which they are documented.
 var Scenarios = []string{
 	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
-	"peer", "room", "crowd", "lobby", "match", "abuse",
+	"peer", "room", "crowd", "lobby", "match", "abuse", "search",
 }
 
 // Options of one call.
@@ -25,7 +25,7 @@ type Options struct {
 	Duration time.Duration // of each measured run; 0: the scenario's own
 	Half     bool          // half of the load at which the server is full
 	Only     string        // growth: one law
-	Part     string        // room, lobby: one of its runs
+	Part     string        // room, lobby, search: one of its runs
 	Command  string        // abuse: one command, or "each" for one run per command; "": all in one run
 	Cores    int           // across: core processes, 0: 1; cluster: the most of them, 0: 9
 	Edges    int           // across: edge processes; 0: 1

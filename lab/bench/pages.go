@@ -100,28 +100,37 @@ func (r *runner) fill(f *fleet, room, messages int) error {
 	if err := f.t.makeRoom(room, len(f.members), func(i int) int { return i }); err != nil {
 		return err
 	}
+	return r.write(f, messages, func(int) (int, string) { return room, `"` + filler[:sendBody-2] + `"` })
+}
+
+// write has all members of a fleet send numbered messages, each member one at a time, until all are stored.
+func (r *runner) write(f *fleet, messages int, message func(n int) (room int, body string)) error {
 	sent, stored := 0, 0
 	for _, m := range f.members {
-		say := func() {
+		current := 0
+		send := func() {
+			room, body := message(current)
+			const command = `{"id":9,"send":{"room":"bench:%d","client_id":"%s","body":%s}}`
+			f.e.send(&m.client, textFrame(command, room, clientID(), body))
+		}
+		sendNext := func() {
 			if sent < messages {
-				sent++
-				const send = `{"id":9,"send":{"room":"bench:%d","client_id":"%s","body":"%s"}}`
-				f.e.send(&m.client, textFrame(send, room, clientID(), filler[:sendBody-2]))
+				current, sent = sent, sent+1
+				send()
 			}
 		}
 		m.line = func(c *client, text []byte) {
 			switch {
 			case bytes.Contains(text, retryKey):
-				sent--
+				send()
 			case bytes.Contains(text, offsetField):
 				stored++
+				sendNext()
 			default:
 				line(c, text)
-				return
 			}
-			say()
 		}
-		say()
+		sendNext()
 	}
 	done := func() bool {
 		r.bar.Show("writing", float64(stored), float64(messages))

@@ -46,7 +46,7 @@ func startCluster(t *testing.T) *cluster {
 	flags := []string{
 		"--room-defaults", strings.Join(defaults, ","), "--pools", "duel:matcher=outside", "--launch-hook", hook.URL,
 		"--room-events", "*", "--webpush-subject", "mailto:ops@example.com", "--user-rate", "100000",
-		"--ping", "4m", "--pong", "1m", "--listed-rooms", "*",
+		"--ping", "4m", "--pong", "1m", "--listed-rooms", "*", "--search", "*",
 	}
 	flags = append(flags, startBucket(t)...)
 	processes := testkit.NewCluster(t)

@@ -41,6 +41,13 @@ func init() {
 			}
 			return object{"rooms": rooms[max(0, len(rooms)-10):]}
 		}, nil},
+		"search": {3, func(t *turn) object { // every marker matches
+			if m := t.pickRoom(0, isCreated); m != nil && t.chance(50) {
+				return m.address(t.user, object{"query": markerPrefix})
+			}
+			t.backend = false
+			return object{"query": markerPrefix}
+		}, nil},
 		"scheduled": {4, generateScheduled, scheduleChanged},
 	})
 }

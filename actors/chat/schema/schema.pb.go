@@ -97,6 +97,7 @@ type Head struct {
 	Streams        []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
 	Pins           []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`       // most recently pinned first
 	Private        []*PrivateLog          `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"` // in a direct room: one for each member who has acted while blocked
+	Search         *SearchIndex           `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`  // absent if the room has no search index
 	Members        uint32                 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
 	Owner          string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
 	LastJoin       uint64                 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
@@ -289,6 +290,13 @@ func (x *Head) GetPrivate() []*PrivateLog {
 	return nil
 }
 
+func (x *Head) GetSearch() *SearchIndex {
+	if x != nil {
+		return x.Search
+	}
+	return nil
+}
+
 func (x *Head) GetMembers() uint32 {
 	if x != nil {
 		return x.Members
@@ -415,6 +423,115 @@ func (x *Head) GetDeletionAt() int64 {
 	return 0
 }
 
+// SearchIndex is the state of a room's search index; see package search.
+type SearchIndex struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Format        uint32                 `protobuf:"fixed32,1,opt,name=format,proto3" json:"format,omitempty"`                       // the tokenizer and fields that it was built with; 0 if it must be rebuilt
+	Build         int64                  `protobuf:"varint,2,opt,name=build,proto3" json:"build,omitempty"`                          // when it was created; part of the keys of its rows
+	Seal          uint64                 `protobuf:"fixed64,3,opt,name=seal,proto3" json:"seal,omitempty"`                           // a checksum of the log's state, which a release without search does not update
+	From          uint64                 `protobuf:"varint,4,opt,name=from,proto3" json:"from,omitempty"`                            // its segments cover exactly the offsets from this one
+	To            uint64                 `protobuf:"varint,5,opt,name=to,proto3" json:"to,omitempty"`                                // to this one
+	Stale         bool                   `protobuf:"varint,6,opt,name=stale,proto3" json:"stale,omitempty"`                          // there may be rows that mark stale entries
+	IndexAt       int64                  `protobuf:"varint,7,opt,name=index_at,json=indexAt,proto3" json:"index_at,omitempty"`       // while it is far behind the log: when to index the next batch
+	CleanAt       int64                  `protobuf:"varint,8,opt,name=clean_at,json=cleanAt,proto3" json:"clean_at,omitempty"`       // when to remove stale and trimmed entries
+	CleanFrom     uint64                 `protobuf:"varint,9,opt,name=clean_from,json=cleanFrom,proto3" json:"clean_from,omitempty"` // the offset at which that work continues; 0 if it has not begun
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SearchIndex) Reset() {
+	*x = SearchIndex{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SearchIndex) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SearchIndex) ProtoMessage() {}
+
+func (x *SearchIndex) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SearchIndex.ProtoReflect.Descriptor instead.
+func (*SearchIndex) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *SearchIndex) GetFormat() uint32 {
+	if x != nil {
+		return x.Format
+	}
+	return 0
+}
+
+func (x *SearchIndex) GetBuild() int64 {
+	if x != nil {
+		return x.Build
+	}
+	return 0
+}
+
+func (x *SearchIndex) GetSeal() uint64 {
+	if x != nil {
+		return x.Seal
+	}
+	return 0
+}
+
+func (x *SearchIndex) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *SearchIndex) GetTo() uint64 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
+func (x *SearchIndex) GetStale() bool {
+	if x != nil {
+		return x.Stale
+	}
+	return false
+}
+
+func (x *SearchIndex) GetIndexAt() int64 {
+	if x != nil {
+		return x.IndexAt
+	}
+	return 0
+}
+
+func (x *SearchIndex) GetCleanAt() int64 {
+	if x != nil {
+		return x.CleanAt
+	}
+	return 0
+}
+
+func (x *SearchIndex) GetCleanFrom() uint64 {
+	if x != nil {
+		return x.CleanFrom
+	}
+	return 0
+}
+
 // Member is a user whom the room names: a current or former member, an author, or a banned user.
 type Member struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -455,7 +572,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[1]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -467,7 +584,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[1]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -480,7 +597,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{1}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Member) GetRole() uint32 {
@@ -721,7 +838,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[2]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -733,7 +850,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[2]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -746,7 +863,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{2}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Entry) GetMessage() *wire.RoomMessage {
@@ -847,7 +964,7 @@ type PrivateLog struct {
 
 func (x *PrivateLog) Reset() {
 	*x = PrivateLog{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -859,7 +976,7 @@ func (x *PrivateLog) String() string {
 func (*PrivateLog) ProtoMessage() {}
 
 func (x *PrivateLog) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[3]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -872,7 +989,7 @@ func (x *PrivateLog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrivateLog.ProtoReflect.Descriptor instead.
 func (*PrivateLog) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{3}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *PrivateLog) GetMember() uint32 {
@@ -930,7 +1047,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -942,7 +1059,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[4]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -955,7 +1072,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{4}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *View) GetMember() uint32 {
@@ -1039,7 +1156,7 @@ type PrivateReactions struct {
 
 func (x *PrivateReactions) Reset() {
 	*x = PrivateReactions{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1051,7 +1168,7 @@ func (x *PrivateReactions) String() string {
 func (*PrivateReactions) ProtoMessage() {}
 
 func (x *PrivateReactions) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[5]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1064,7 +1181,7 @@ func (x *PrivateReactions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrivateReactions.ProtoReflect.Descriptor instead.
 func (*PrivateReactions) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{5}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *PrivateReactions) GetCounts() []*wire.Reaction {
@@ -1091,7 +1208,7 @@ type ReactionKeys struct {
 
 func (x *ReactionKeys) Reset() {
 	*x = ReactionKeys{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1220,7 @@ func (x *ReactionKeys) String() string {
 func (*ReactionKeys) ProtoMessage() {}
 
 func (x *ReactionKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[6]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1233,7 @@ func (x *ReactionKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionKeys.ProtoReflect.Descriptor instead.
 func (*ReactionKeys) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{6}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ReactionKeys) GetKeys() []string {
@@ -1138,7 +1255,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1150,7 +1267,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[7]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1163,7 +1280,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{7}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Deletion) GetAuthor() uint32 {
@@ -1198,7 +1315,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1210,7 +1327,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[8]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1223,7 +1340,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{8}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Pin) GetOffset() uint64 {
@@ -1252,7 +1369,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1264,7 +1381,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1277,7 +1394,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Stream) GetOffset() uint64 {
@@ -1312,7 +1429,7 @@ type StreamTail struct {
 
 func (x *StreamTail) Reset() {
 	*x = StreamTail{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1324,7 +1441,7 @@ func (x *StreamTail) String() string {
 func (*StreamTail) ProtoMessage() {}
 
 func (x *StreamTail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1337,7 +1454,7 @@ func (x *StreamTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamTail.ProtoReflect.Descriptor instead.
 func (*StreamTail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{10}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *StreamTail) GetText() string {
@@ -1367,7 +1484,7 @@ type Round struct {
 
 func (x *Round) Reset() {
 	*x = Round{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1379,7 +1496,7 @@ func (x *Round) String() string {
 func (*Round) ProtoMessage() {}
 
 func (x *Round) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1392,7 +1509,7 @@ func (x *Round) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Round.ProtoReflect.Descriptor instead.
 func (*Round) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{11}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Round) GetAt() int64 {
@@ -1448,7 +1565,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1460,7 +1577,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1473,7 +1590,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{12}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -1622,7 +1739,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1634,7 +1751,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1647,7 +1764,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{13}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Scheduled) GetMessage() *wire.ScheduledMessage {
@@ -1668,7 +1785,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xb2\t\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xe5\t\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -1694,7 +1811,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12-\n" +
 	"\astreams\x18\x18 \x03(\v2\x13.muster.chat.StreamR\astreams\x12$\n" +
 	"\x04pins\x18! \x03(\v2\x10.muster.chat.PinR\x04pins\x121\n" +
-	"\aprivate\x18F \x03(\v2\x17.muster.chat.PrivateLogR\aprivate\x12\x18\n" +
+	"\aprivate\x18F \x03(\v2\x17.muster.chat.PrivateLogR\aprivate\x121\n" +
+	"\x06search\x18\xc8\x01 \x01(\v2\x18.muster.chat.SearchIndexR\x06search\x12\x18\n" +
 	"\amembers\x18\x05 \x01(\rR\amembers\x12\x14\n" +
 	"\x05owner\x18\r \x01(\tR\x05owner\x12\x1b\n" +
 	"\tlast_join\x18\x11 \x01(\x04R\blastJoin\x12#\n" +
@@ -1715,7 +1833,18 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\bround_at\x18  \x01(\x03R\aroundAt\x124\n" +
 	"\tdeletions\x18\xaf\x01 \x03(\v2\x15.muster.chat.DeletionR\tdeletions\x12 \n" +
 	"\vdeletion_at\x18\xb0\x01 \x01(\x03R\n" +
-	"deletionAt\"\xe3\x06\n" +
+	"deletionAt\"\xde\x01\n" +
+	"\vSearchIndex\x12\x16\n" +
+	"\x06format\x18\x01 \x01(\aR\x06format\x12\x14\n" +
+	"\x05build\x18\x02 \x01(\x03R\x05build\x12\x12\n" +
+	"\x04seal\x18\x03 \x01(\x06R\x04seal\x12\x12\n" +
+	"\x04from\x18\x04 \x01(\x04R\x04from\x12\x0e\n" +
+	"\x02to\x18\x05 \x01(\x04R\x02to\x12\x14\n" +
+	"\x05stale\x18\x06 \x01(\bR\x05stale\x12\x19\n" +
+	"\bindex_at\x18\a \x01(\x03R\aindexAt\x12\x19\n" +
+	"\bclean_at\x18\b \x01(\x03R\acleanAt\x12\x1d\n" +
+	"\n" +
+	"clean_from\x18\t \x01(\x04R\tcleanFrom\"\xe3\x06\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
@@ -1854,48 +1983,50 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_chat_schema_schema_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(Creation)(0),                 // 0: muster.chat.Creation
 	(*Head)(nil),                  // 1: muster.chat.Head
-	(*Member)(nil),                // 2: muster.chat.Member
-	(*Entry)(nil),                 // 3: muster.chat.Entry
-	(*PrivateLog)(nil),            // 4: muster.chat.PrivateLog
-	(*View)(nil),                  // 5: muster.chat.View
-	(*PrivateReactions)(nil),      // 6: muster.chat.PrivateReactions
-	(*ReactionKeys)(nil),          // 7: muster.chat.ReactionKeys
-	(*Deletion)(nil),              // 8: muster.chat.Deletion
-	(*Pin)(nil),                   // 9: muster.chat.Pin
-	(*Stream)(nil),                // 10: muster.chat.Stream
-	(*StreamTail)(nil),            // 11: muster.chat.StreamTail
-	(*Round)(nil),                 // 12: muster.chat.Round
-	(*Message)(nil),               // 13: muster.chat.Message
-	(*Scheduled)(nil),             // 14: muster.chat.Scheduled
-	(*wire.RoomMessage)(nil),      // 15: muster.v1.RoomMessage
-	(*wire.Reaction)(nil),         // 16: muster.v1.Reaction
-	(*wire.ScheduledMessage)(nil), // 17: muster.v1.ScheduledMessage
+	(*SearchIndex)(nil),           // 2: muster.chat.SearchIndex
+	(*Member)(nil),                // 3: muster.chat.Member
+	(*Entry)(nil),                 // 4: muster.chat.Entry
+	(*PrivateLog)(nil),            // 5: muster.chat.PrivateLog
+	(*View)(nil),                  // 6: muster.chat.View
+	(*PrivateReactions)(nil),      // 7: muster.chat.PrivateReactions
+	(*ReactionKeys)(nil),          // 8: muster.chat.ReactionKeys
+	(*Deletion)(nil),              // 9: muster.chat.Deletion
+	(*Pin)(nil),                   // 10: muster.chat.Pin
+	(*Stream)(nil),                // 11: muster.chat.Stream
+	(*StreamTail)(nil),            // 12: muster.chat.StreamTail
+	(*Round)(nil),                 // 13: muster.chat.Round
+	(*Message)(nil),               // 14: muster.chat.Message
+	(*Scheduled)(nil),             // 15: muster.chat.Scheduled
+	(*wire.RoomMessage)(nil),      // 16: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),         // 17: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil), // 18: muster.v1.ScheduledMessage
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	10, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	9,  // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
-	4,  // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
-	12, // 3: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	12, // 4: muster.chat.Head.round:type_name -> muster.chat.Round
-	8,  // 5: muster.chat.Head.deletions:type_name -> muster.chat.Deletion
-	15, // 6: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
-	5,  // 7: muster.chat.Entry.views:type_name -> muster.chat.View
-	15, // 8: muster.chat.View.content:type_name -> muster.v1.RoomMessage
-	6,  // 9: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
-	16, // 10: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
-	14, // 11: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	14, // 12: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
-	0,  // 13: muster.chat.Message.created:type_name -> muster.chat.Creation
-	17, // 14: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	15, // [15:15] is the sub-list for method output_type
-	15, // [15:15] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	11, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	10, // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	5,  // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
+	2,  // 3: muster.chat.Head.search:type_name -> muster.chat.SearchIndex
+	13, // 4: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	13, // 5: muster.chat.Head.round:type_name -> muster.chat.Round
+	9,  // 6: muster.chat.Head.deletions:type_name -> muster.chat.Deletion
+	16, // 7: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	6,  // 8: muster.chat.Entry.views:type_name -> muster.chat.View
+	16, // 9: muster.chat.View.content:type_name -> muster.v1.RoomMessage
+	7,  // 10: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
+	17, // 11: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
+	15, // 12: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	15, // 13: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	0,  // 14: muster.chat.Message.created:type_name -> muster.chat.Creation
+	18, // 15: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	16, // [16:16] is the sub-list for method output_type
+	16, // [16:16] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_actors_chat_schema_schema_proto_init() }
@@ -1903,7 +2034,7 @@ func file_actors_chat_schema_schema_proto_init() {
 	if File_actors_chat_schema_schema_proto != nil {
 		return
 	}
-	file_actors_chat_schema_schema_proto_msgTypes[12].OneofWrappers = []any{
+	file_actors_chat_schema_schema_proto_msgTypes[13].OneofWrappers = []any{
 		(*Message_Member)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_Erased)(nil),
@@ -1916,7 +2047,7 @@ func file_actors_chat_schema_schema_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

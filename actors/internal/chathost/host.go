@@ -8,6 +8,8 @@ import (
 	"muster/actors/chat"
 	"muster/actors/chat/locks"
 	"muster/actors/chat/receipts"
+	"muster/actors/chat/schema"
+	"muster/actors/chat/search/query"
 	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/internal/occupancyhost"
@@ -20,6 +22,7 @@ import (
 type Config struct {
 	Defaults map[string]*wire.RoomSettings // by kind of room
 	Locks    locks.Kinds
+	Search   query.Kinds
 	Events   []string // the kinds of rooms whose entries are events; "*" for all
 	Push     bool
 
@@ -33,6 +36,7 @@ type Room interface {
 	Conversation(user string, rows core.Rows) *wire.Conversation
 	Large() bool
 	AuthorizeUpload(now time.Time, in *kernel.Input, rows core.Rows) kernel.Reply
+	Head() *schema.Head
 }
 
 // Host runs the persistent rooms of one shard.
@@ -77,6 +81,9 @@ func (h *Host) Register(spec shard.DurableSpec) *shard.DurableKind {
 		}
 	}
 	h.rooms = shard.RegisterDurable(h.shard, spec)
+	if len(h.Config.Search) > 0 {
+		registerIndexSweep(h)
+	}
 	return h.rooms
 }
 
@@ -103,6 +110,9 @@ func (h *Host) Env(step *shard.DurableStep) chat.Env {
 		NamedUsers: h.Config.NamedUsers, RoomsExhausted: act.GetRoomsExhausted(),
 		LobbiesExhausted: act.GetLobbiesExhausted(), Locked: h.Config.Locks.Of(wire.KindOf(step.Key.User))}
 	env.Unsent = files.Unsent{Actors: h.Uploads, Room: step.Key}
+	if env.Search = h.Config.Search.Of(wire.KindOf(step.Key.User)); env.Search != nil {
+		env.LowDisk = h.shard.Storage.LowOnSpace()
+	}
 	if v := act.GetViewers(); v != nil {
 		env.Viewers = &receipts.Viewers{Everyone: v.Everyone, But: v.But, Invisible: v.Invisible}
 	}

@@ -72,7 +72,10 @@ func Register(s *shard.Shard, cfg *Config, neighbors Neighbors) {
 	h.Occupancy.On.ConnectedChanged = h.markDirty
 	h.Users.On.Message.Add(decodeJoinable)
 	h.Users.Erasures().On.Retracting.Add(func() bool {
-		return h.rooms.AnyActive(func(a kernel.Actor) bool { return unread.Retracts(a.(*lobby.Room).Head()) })
+		return h.rooms.AnyActive(func(a kernel.Actor) bool {
+			head := a.(*lobby.Room).Head()
+			return unread.Retracts(head) || head.Search.GetStale()
+		})
 	})
 }
 

@@ -92,6 +92,7 @@ namespace Muster {
 		public Delete Delete;
 		public Cast Cast;
 		public Histories Histories;
+		public Search Search;
 		public React React;
 		public Receipts Receipts;
 		public Append Append;
@@ -171,6 +172,7 @@ namespace Muster {
 			Delete = Muster.Delete.FromJson(json["delete"]),
 			Cast = Muster.Cast.FromJson(json["cast"]),
 			Histories = Muster.Histories.FromJson(json["histories"]),
+			Search = Muster.Search.FromJson(json["search"]),
 			React = Muster.React.FromJson(json["react"]),
 			Receipts = Muster.Receipts.FromJson(json["receipts"]),
 			Append = Muster.Append.FromJson(json["append"]),
@@ -251,6 +253,7 @@ namespace Muster {
 			Codec.Put(json, "delete", Delete);
 			Codec.Put(json, "cast", Cast);
 			Codec.Put(json, "histories", Histories);
+			Codec.Put(json, "search", Search);
 			Codec.Put(json, "react", React);
 			Codec.Put(json, "receipts", Receipts);
 			Codec.Put(json, "append", Append);
@@ -335,6 +338,7 @@ namespace Muster {
 		public SendReply Delete;
 		public Empty Cast;
 		public HistoriesReply Histories;
+		public SearchReply Search;
 		public Reacted React;
 		public ReceiptsReply Receipts;
 		public AppendReply Append;
@@ -414,6 +418,7 @@ namespace Muster {
 			Delete = Muster.SendReply.FromJson(json["delete"]),
 			Cast = Muster.Empty.FromJson(json["cast"]),
 			Histories = Muster.HistoriesReply.FromJson(json["histories"]),
+			Search = Muster.SearchReply.FromJson(json["search"]),
 			React = Muster.Reacted.FromJson(json["react"]),
 			Receipts = Muster.ReceiptsReply.FromJson(json["receipts"]),
 			Append = Muster.AppendReply.FromJson(json["append"]),
@@ -494,6 +499,7 @@ namespace Muster {
 			Codec.Put(json, "delete", Delete);
 			Codec.Put(json, "cast", Cast);
 			Codec.Put(json, "histories", Histories);
+			Codec.Put(json, "search", Search);
 			Codec.Put(json, "react", React);
 			Codec.Put(json, "receipts", Receipts);
 			Codec.Put(json, "append", Append);
@@ -4544,6 +4550,63 @@ namespace Muster {
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "pages", Pages);
+			return json;
+		}
+	}
+
+	/// <summary>Search finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched.</summary>
+	public sealed class Search : Request<SearchReply> {
+		/// <summary>The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also matches as a prefix. Case and accents are ignored.</summary>
+		public string Query = "";
+		/// <summary>The room to search. Without `room` and `user`, Muster searches all of the user's conversations.</summary>
+		public string Room = "";
+		/// <summary>Search the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>The maximum number of messages to return. At most 100; defaults to 20.</summary>
+		public uint Limit;
+		/// <summary>The pagination cursor: the `next` value of the previous page of the same search.</summary>
+		public string After = "";
+
+		internal override string Method => "search";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override SearchReply AnswerIn(Reply reply) => reply.Search;
+		public static Search FromJson(JsonValue json) => !Codec.Has(json) ? null : new Search {
+			Query = Codec.String(json["query"]),
+			Room = Codec.String(json["room"]),
+			User = Codec.String(json["user"]),
+			Limit = Codec.Uint32(json["limit"]),
+			After = Codec.String(json["after"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "query", Query);
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "limit", Limit);
+			Codec.Put(json, "after", After);
+			return json;
+		}
+	}
+
+	/// <summary>SearchReply is a page of search results.</summary>
+	public sealed class SearchReply : Message {
+		/// <summary>The matching messages with their current content, newest first.</summary>
+		public List<RoomMessage> Messages = new List<RoomMessage>();
+		/// <summary>The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can be short or even empty, because the work for one page is limited.</summary>
+		public string Next = "";
+		/// <summary>The number of conversations that were left out because their kind is not searchable. Each is counted on one page.</summary>
+		public uint Skipped;
+
+		public static SearchReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new SearchReply {
+			Messages = Codec.List(json["messages"], v => Muster.RoomMessage.FromJson(v)),
+			Next = Codec.String(json["next"]),
+			Skipped = Codec.Uint32(json["skipped"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "messages", Messages);
+			Codec.Put(json, "next", Next);
+			Codec.Put(json, "skipped", Skipped);
 			return json;
 		}
 	}

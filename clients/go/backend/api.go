@@ -746,6 +746,17 @@ func (c *Client) Reserve(ctx context.Context, room string, r ReserveRequest) (Ro
 	})
 }
 
+// SearchRoom calls GET /v1/rooms/{room}/search. Search a room's messages. Returns the messages that contain
+// all words of the query, newest first. The server's setting search must list the room's kind.
+func (c *Client) SearchRoom(ctx context.Context, room string, r SearchRoomRequest) (SearchReply, error) {
+	return ask[SearchReply](ctx, c, call{
+		method: "GET", path: "/v1/rooms/{room}/search",
+		args:   []any{room},
+		query:  map[string]any{"query": r.Query, "limit": r.Limit, "after": r.After},
+		asUser: true,
+	})
+}
+
 // Seat calls POST /v1/rooms/{room}/seats. Move members between teams or update member data. All changes are
 // applied atomically.
 func (c *Client) Seat(ctx context.Context, room string, r SeatRequest) error {
@@ -992,6 +1003,16 @@ func (c *Client) ListScheduled(ctx context.Context, user string) (ScheduledReply
 func (c *Client) Scheduled(ctx context.Context, user string, r ScheduledRequest) (ScheduledReply, error) {
 	return ask[ScheduledReply](ctx, c, call{
 		method: "POST", path: "/v1/users/{id}/scheduled",
+		args: []any{user},
+		body: &r,
+	})
+}
+
+// SearchConversations calls POST /v1/users/{id}/search. Search a user's conversations. Returns the messages
+// that contain all words of the query and that the user can read, newest first.
+func (c *Client) SearchConversations(ctx context.Context, user string, r SearchConversationsRequest) (SearchReply, error) {
+	return ask[SearchReply](ctx, c, call{
+		method: "POST", path: "/v1/users/{id}/search",
 		args: []any{user},
 		body: &r,
 	})
@@ -3177,6 +3198,44 @@ type ScheduledRequest struct {
 	Preview string `json:"preview,omitzero"`
 	// List only the scheduled messages for this room. Required with `client_id`.
 	Room string `json:"room,omitzero"`
+}
+
+// SearchConversationsRequest holds the parameters of SearchConversations.
+type SearchConversationsRequest struct {
+	// The pagination cursor: the `next` value of the previous page of the same search.
+	After string `json:"after,omitzero"`
+	// The maximum number of messages to return. At most 100; defaults to 20.
+	Limit int64 `json:"limit,omitzero"`
+	// The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word
+	// also matches as a prefix. Case and accents are ignored.
+	Query string `json:"query"`
+	// The room to search. Without `room` and `user`, Muster searches all of the user's conversations.
+	Room string `json:"room,omitzero"`
+	// Search the direct room with this user, instead of naming a `room`.
+	User string `json:"user,omitzero"`
+}
+
+// SearchReply is a page of search results.
+type SearchReply struct {
+	// The matching messages with their current content, newest first.
+	Messages []RoomMessage `json:"messages,omitzero"`
+	// The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can
+	// be short or even empty, because the work for one page is limited.
+	Next string `json:"next,omitzero"`
+	// The number of conversations that were left out because their kind is not searchable. Each is counted on one
+	// page.
+	Skipped int64 `json:"skipped,omitzero"`
+}
+
+// SearchRoomRequest holds the parameters of SearchRoom.
+type SearchRoomRequest struct {
+	// The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word
+	// also matches as a prefix. Case and accents are ignored.
+	Query string `json:"-"`
+	// The maximum number of messages to return. At most 100; defaults to 20.
+	Limit int64 `json:"-"`
+	// The pagination cursor: the next value of the previous page of the same search.
+	After string `json:"-"`
 }
 
 // Seat is one user's place in a lobby.

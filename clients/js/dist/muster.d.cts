@@ -693,6 +693,10 @@ interface Commands {
     histories(params: wire.Histories, options?: {
         signal?: AbortSignal;
     }): Promise<wire.HistoriesReply>;
+    /** Finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched. */
+    search(params: wire.Search, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.SearchReply>;
     /** Adds the user's reaction to a message, or removes it. A member can react once with each key. */
     react(params: Omit<wire.React, "client_id"> & {
         client_id?: string;
@@ -809,7 +813,7 @@ interface Commands {
     }): Promise<wire.PinsReply>;
 }
 declare const NOT_RETRIED: readonly ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"];
-declare const IDEMPOTENT: readonly ["room.get", "room.list", "room.end", "download", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
+declare const IDEMPOTENT: readonly ["room.get", "room.list", "room.end", "download", "delete", "search", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
 declare const DEDUPLICATED: readonly ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "upload", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
 interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked" | "first"> & wire.ConversationSettings>> {
@@ -1145,6 +1149,7 @@ export interface Command {
     delete?: Delete;
     cast?: Cast;
     histories?: Histories;
+    search?: Search;
     react?: React;
     receipts?: Receipts;
     append?: Append;
@@ -1226,6 +1231,7 @@ export interface Reply {
     delete?: SendReply;
     cast?: Empty;
     histories?: HistoriesReply;
+    search?: SearchReply;
     react?: Reacted;
     receipts?: ReceiptsReply;
     append?: AppendReply;
@@ -2845,6 +2851,28 @@ export interface Histories {
 export interface HistoriesReply {
     /** One page for each room, in the order of the request. */
     pages: HistoryReply[];
+}
+/** Search finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched. */
+export interface Search {
+    /** The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also matches as a prefix. Case and accents are ignored. */
+    query: string;
+    /** The room to search. Without `room` and `user`, Muster searches all of the user's conversations. */
+    room?: string;
+    /** Search the direct room with this user, instead of naming a `room`. */
+    user?: string;
+    /** The maximum number of messages to return. At most 100; defaults to 20. */
+    limit?: number;
+    /** The pagination cursor: the `next` value of the previous page of the same search. */
+    after?: string;
+}
+/** SearchReply is a page of search results. */
+export interface SearchReply {
+    /** The matching messages with their current content, newest first. */
+    messages?: RoomMessage[];
+    /** The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can be short or even empty, because the work for one page is limited. */
+    next?: string;
+    /** The number of conversations that were left out because their kind is not searchable. Each is counted on one page. */
+    skipped?: number;
 }
 /** RoomOffset is a position in a room's log. */
 export interface RoomOffset {

@@ -110,6 +110,7 @@ const IDEMPOTENT = [
 	"room.end",
 	"download",
 	"delete",
+	"search",
 	"append",
 	"lobby.token",
 	"lobby.list",

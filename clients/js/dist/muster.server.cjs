@@ -820,6 +820,19 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	searchRoom(room, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/search",
+			args: [room],
+			query: [
+				"query",
+				"limit",
+				"after"
+			],
+			asUser: true
+		}, request, options);
+	}
 	seat(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1019,6 +1032,14 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/users/{id}/scheduled",
+			args: [user],
+			body: true
+		}, request, options);
+	}
+	searchConversations(user, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/users/{id}/search",
 			args: [user],
 			body: true
 		}, request, options);

@@ -265,6 +265,11 @@ declare abstract class Operations {
     read(room: string, request: ReadRequest, options?: CallOptions): Promise<Conversation>;
     /** Reserve seats or cancel reservations. Reserves seats for all of the users, or fails with FULL. */
     reserve(room: string, request: ReserveRequest, options?: CallOptions): Promise<RoomState>;
+    /**
+     * Search a room's messages. Returns the messages that contain all words of the query, newest first. The
+     * server's setting search must list the room's kind.
+     */
+    searchRoom(room: string, request?: SearchRoomRequest, options?: CallOptions): Promise<SearchReply>;
     /** Move members between teams or update member data. All changes are applied atomically. */
     seat(room: string, request?: SeatRequest, options?: CallOptions): Promise<void>;
     /**
@@ -363,6 +368,11 @@ declare abstract class Operations {
     listScheduled(user: string, options?: CallOptions): Promise<ScheduledReply>;
     /** Update or cancel a scheduled message. */
     scheduled(user: string, request?: ScheduledRequest, options?: CallOptions): Promise<ScheduledReply>;
+    /**
+     * Search a user's conversations. Returns the messages that contain all words of the query and that the user
+     * can read, newest first.
+     */
+    searchConversations(user: string, request: SearchConversationsRequest, options?: CallOptions): Promise<SearchReply>;
     /**
      * List a user's seats and tickets. Returns the user's matchmaking tickets and their seats in lobbies that have
      * an exclusive group.
@@ -2690,6 +2700,49 @@ export interface ScheduledRequest {
     preview?: string;
     /** List only the scheduled messages for this room. Required with `client_id`. */
     room?: string;
+}
+/** SearchConversationsRequest holds the parameters of SearchConversations. */
+export interface SearchConversationsRequest {
+    /** The pagination cursor: the `next` value of the previous page of the same search. */
+    after?: string;
+    /** The maximum number of messages to return. At most 100; defaults to 20. */
+    limit?: number;
+    /**
+     * The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word
+     * also matches as a prefix. Case and accents are ignored.
+     */
+    query: string;
+    /** The room to search. Without `room` and `user`, Muster searches all of the user's conversations. */
+    room?: string;
+    /** Search the direct room with this user, instead of naming a `room`. */
+    user?: string;
+}
+/** SearchReply is a page of search results. */
+export interface SearchReply {
+    /** The matching messages with their current content, newest first. */
+    messages?: RoomMessage[];
+    /**
+     * The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can
+     * be short or even empty, because the work for one page is limited.
+     */
+    next?: string;
+    /**
+     * The number of conversations that were left out because their kind is not searchable. Each is counted on one
+     * page.
+     */
+    skipped?: number;
+}
+/** SearchRoomRequest holds the parameters of SearchRoom. */
+export interface SearchRoomRequest {
+    /**
+     * The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word
+     * also matches as a prefix. Case and accents are ignored.
+     */
+    query?: string;
+    /** The maximum number of messages to return. At most 100; defaults to 20. */
+    limit?: number;
+    /** The pagination cursor: the next value of the previous page of the same search. */
+    after?: string;
 }
 /** Seat is one user's place in a lobby. */
 export interface Seat {

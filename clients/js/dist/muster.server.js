@@ -1008,6 +1008,23 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	/**
+	* Search a room's messages. Returns the messages that contain all words of the query, newest first. The
+	* server's setting search must list the room's kind.
+	*/
+	searchRoom(room, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/search",
+			args: [room],
+			query: [
+				"query",
+				"limit",
+				"after"
+			],
+			asUser: true
+		}, request, options);
+	}
 	/** Move members between teams or update member data. All changes are applied atomically. */
 	seat(room, request, options) {
 		return this.call({
@@ -1281,6 +1298,18 @@ var Operations = class {
 		return this.call({
 			method: "POST",
 			path: "/v1/users/{id}/scheduled",
+			args: [user],
+			body: true
+		}, request, options);
+	}
+	/**
+	* Search a user's conversations. Returns the messages that contain all words of the query and that the user
+	* can read, newest first.
+	*/
+	searchConversations(user, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/users/{id}/search",
 			args: [user],
 			body: true
 		}, request, options);

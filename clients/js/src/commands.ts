@@ -75,6 +75,8 @@ export interface Commands {
   cast(params: wire.Cast, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Returns the log entries after a given offset for several rooms at once. */
   histories(params: wire.Histories, options?: { signal?: AbortSignal }): Promise<wire.HistoriesReply>;
+  /** Finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched. */
+  search(params: wire.Search, options?: { signal?: AbortSignal }): Promise<wire.SearchReply>;
   /** Adds the user's reaction to a message, or removes it. A member can react once with each key. */
   react(params: Omit<wire.React, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Reacted>;
   /** Lists the members who have received or read a message. Members who hide their receipts from this user are left out. */
@@ -123,5 +125,5 @@ export interface Commands {
 
 // The commands above, by their retry rule.
 export const NOT_RETRIED = ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
-export const IDEMPOTENT = ["room.get", "room.list", "room.end", "download", "delete", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
+export const IDEMPOTENT = ["room.get", "room.list", "room.end", "download", "delete", "search", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
 export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "upload", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;

@@ -69,6 +69,7 @@ export interface Command {
   delete?: Delete;
   cast?: Cast;
   histories?: Histories;
+  search?: Search;
   react?: React;
   receipts?: Receipts;
   append?: Append;
@@ -151,6 +152,7 @@ export interface Reply {
   delete?: SendReply;
   cast?: Empty;
   histories?: HistoriesReply;
+  search?: SearchReply;
   react?: Reacted;
   receipts?: ReceiptsReply;
   append?: AppendReply;
@@ -1898,6 +1900,30 @@ export interface Histories {
 export interface HistoriesReply {
   /** One page for each room, in the order of the request. */
   pages: HistoryReply[];
+}
+
+/** Search finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched. */
+export interface Search {
+  /** The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also matches as a prefix. Case and accents are ignored. */
+  query: string;
+  /** The room to search. Without `room` and `user`, Muster searches all of the user's conversations. */
+  room?: string;
+  /** Search the direct room with this user, instead of naming a `room`. */
+  user?: string;
+  /** The maximum number of messages to return. At most 100; defaults to 20. */
+  limit?: number;
+  /** The pagination cursor: the `next` value of the previous page of the same search. */
+  after?: string;
+}
+
+/** SearchReply is a page of search results. */
+export interface SearchReply {
+  /** The matching messages with their current content, newest first. */
+  messages?: RoomMessage[];
+  /** The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can be short or even empty, because the work for one page is limited. */
+  next?: string;
+  /** The number of conversations that were left out because their kind is not searchable. Each is counted on one page. */
+  skipped?: number;
 }
 
 /** RoomOffset is a position in a room's log. */

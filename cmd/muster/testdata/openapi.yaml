@@ -3005,6 +3005,22 @@ components:
           description: The cursor to pass as `after` for the next page. Absent on the last page.
           type: string
       type: object
+    muster.v1.SearchReply:
+      additionalProperties: true
+      description: SearchReply is a page of search results.
+      properties:
+        messages:
+          description: The matching messages with their current content, newest first.
+          items:
+            $ref: "#/components/schemas/muster.v1.RoomMessage"
+          type: array
+        next:
+          description: The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can be short or even empty, because the work for one page is limited.
+          type: string
+        skipped:
+          description: The number of conversations that were left out because their kind is not searchable. Each is counted on one page.
+          type: integer
+      type: object
     muster.v1.Seat:
       additionalProperties: true
       description: Seat is one user's place in a lobby.
@@ -9074,6 +9090,85 @@ paths:
       summary: Reserve seats or cancel reservations
       tags:
         - lobbies
+  /v1/rooms/{room}/search:
+    get:
+      description: Returns the messages that contain all words of the query, newest first. The server's setting search must list the room's kind.
+      operationId: search-room
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also matches as a prefix. Case and accents are ignored.
+          explode: false
+          in: query
+          name: query
+          schema:
+            description: The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also matches as a prefix. Case and accents are ignored.
+            type: string
+        - description: The maximum number of messages to return. At most 100; defaults to 20.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: The maximum number of messages to return. At most 100; defaults to 20.
+            format: int32
+            minimum: 0
+            type: integer
+        - description: "The pagination cursor: the next value of the previous page of the same search."
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: "The pagination cursor: the next value of the previous page of the same search."
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.SearchReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Search a room's messages
+      tags:
+        - persistent rooms
   /v1/rooms/{room}/seats:
     post:
       description: All changes are applied atomically.
@@ -10563,6 +10658,81 @@ paths:
       security:
         - key: []
       summary: Update or cancel a scheduled message
+      tags:
+        - persistent rooms
+  /v1/users/{id}/search:
+    post:
+      description: Returns the messages that contain all words of the query and that the user can read, newest first.
+      operationId: search-conversations
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: Search finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched.
+              properties:
+                after:
+                  description: "The pagination cursor: the `next` value of the previous page of the same search."
+                  type: string
+                limit:
+                  description: The maximum number of messages to return. At most 100; defaults to 20.
+                  type: integer
+                query:
+                  description: The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word also matches as a prefix. Case and accents are ignored.
+                  type: string
+                room:
+                  description: The room to search. Without `room` and `user`, Muster searches all of the user's conversations.
+                  type: string
+                user:
+                  description: Search the direct room with this user, instead of naming a `room`.
+                  type: string
+              required:
+                - query
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.SearchReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Search a user's conversations
       tags:
         - persistent rooms
   /v1/users/{id}/seats:

@@ -1,4 +1,5 @@
 // Search indexes room messages. Type a user ID and a word, and it prints the matching messages that the user can read.
+// It shows how to feed an external search engine. Muster also has its own search: see docs/reference/search.md.
 package main
 
 import (

@@ -8,4 +8,5 @@
 //	moderation.go   the moderation hook, which runs before a message is submitted
 //	files.go        verifying a message's files, and signing URLs
 //	fanout.go       commands that address several rooms
+//	search.go       a search, which merges the results of rooms; searchcursor.go has its cursor
 package runner

@@ -270,6 +270,7 @@ var commands = map[string]func(*Account) object{
 		rooms := slices.Repeat([]object{{"room": a.archive, "after": 1}}, wire.MaxHistories)
 		return object{"rooms": rooms, "limit": 100}
 	},
+	"search":        func(a *Account) object { return object{"query": a.text(1) + " a", "limit": 100} },
 	"conversations": noArguments,
 	"room.list":     func(*Account) object { return object{"kind": "chat", "limit": wire.MaxRoomPage} },
 	"delete_all":    func(a *Account) object { return object{"room": a.busy, "author": a.victim()} },

@@ -14,12 +14,12 @@ func TestBenchRuns(t *testing.T) {
 	t.Parallel()
 	for _, run := range []string{
 		"watch", "churn", "send", "groups", "offline", "across", "cluster --cores 4", "crowd", // one core joins
-		"lobby --part storm --cores 1 --edges 1",
+		"lobby --part storm --cores 1 --edges 1", "search --conns 2",
 	} {
 		t.Run(strings.Fields(run)[0], func(t *testing.T) {
 			t.Parallel()
-			args := strings.Fields("bench " + run + " --conns 100 --duration 1s --json")
-			scenario, p := args[1], testkit.Start(t, args...)
+			args := strings.Fields("bench --conns 100 --duration 1s --json " + run)
+			scenario, p := strings.Fields(run)[0], testkit.Start(t, args...)
 			if code := p.WaitWithin(4 * time.Minute); code != 0 {
 				t.Fatalf("%s: exit code %d: %.3000q", scenario, code, p.Lines())
 			}

@@ -498,6 +498,14 @@ export abstract class Operations {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/reservations", args: [room], body: true, id: true, asUser: true }, request, options);
   }
 
+  /**
+   * Search a room's messages. Returns the messages that contain all words of the query, newest first. The
+   * server's setting search must list the room's kind.
+   */
+  searchRoom(room: string, request?: SearchRoomRequest, options?: CallOptions): Promise<SearchReply> {
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/search", args: [room], query: ["query", "limit", "after"], asUser: true }, request, options);
+  }
+
   /** Move members between teams or update member data. All changes are applied atomically. */
   seat(room: string, request?: SeatRequest, options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/seats", args: [room], body: true, id: true, asUser: true }, request, options);
@@ -666,6 +674,14 @@ export abstract class Operations {
   /** Update or cancel a scheduled message. */
   scheduled(user: string, request?: ScheduledRequest, options?: CallOptions): Promise<ScheduledReply> {
     return this.call({ method: "POST", path: "/v1/users/{id}/scheduled", args: [user], body: true }, request, options);
+  }
+
+  /**
+   * Search a user's conversations. Returns the messages that contain all words of the query and that the user
+   * can read, newest first.
+   */
+  searchConversations(user: string, request: SearchConversationsRequest, options?: CallOptions): Promise<SearchReply> {
+    return this.call({ method: "POST", path: "/v1/users/{id}/search", args: [user], body: true }, request, options);
   }
 
   /**
@@ -3152,6 +3168,52 @@ export interface ScheduledRequest {
   preview?: string;
   /** List only the scheduled messages for this room. Required with `client_id`. */
   room?: string;
+}
+
+/** SearchConversationsRequest holds the parameters of SearchConversations. */
+export interface SearchConversationsRequest {
+  /** The pagination cursor: the `next` value of the previous page of the same search. */
+  after?: string;
+  /** The maximum number of messages to return. At most 100; defaults to 20. */
+  limit?: number;
+  /**
+   * The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word
+   * also matches as a prefix. Case and accents are ignored.
+   */
+  query: string;
+  /** The room to search. Without `room` and `user`, Muster searches all of the user's conversations. */
+  room?: string;
+  /** Search the direct room with this user, instead of naming a `room`. */
+  user?: string;
+}
+
+/** SearchReply is a page of search results. */
+export interface SearchReply {
+  /** The matching messages with their current content, newest first. */
+  messages?: RoomMessage[];
+  /**
+   * The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can
+   * be short or even empty, because the work for one page is limited.
+   */
+  next?: string;
+  /**
+   * The number of conversations that were left out because their kind is not searchable. Each is counted on one
+   * page.
+   */
+  skipped?: number;
+}
+
+/** SearchRoomRequest holds the parameters of SearchRoom. */
+export interface SearchRoomRequest {
+  /**
+   * The words to find, in at most 256 bytes. A message must contain all of them, in any order. The last word
+   * also matches as a prefix. Case and accents are ignored.
+   */
+  query?: string;
+  /** The maximum number of messages to return. At most 100; defaults to 20. */
+  limit?: number;
+  /** The pagination cursor: the next value of the previous page of the same search. */
+  after?: string;
 }
 
 /** Seat is one user's place in a lobby. */

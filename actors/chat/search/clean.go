@@ -1,0 +1,90 @@
+package search
+
+import (
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+)
+
+// maxTrimmedSegments is the number of segments that one step deletes.
+const maxTrimmedSegments = 8
+
+// clean continues a pass over the index, which removes the trimmed entries and then updates the stale ones in ascending
+// order. Entries that become stale behind it wait for the next pass, so edits cannot keep one segment busy.
+func (s *Step) clean() {
+	st, index := s.store(), s.Head.Search
+	s.changed = true
+	if index.CleanFrom == 0 && index.From < s.Head.First {
+		s.removeTrimmed()
+		return
+	}
+	for offset := range st.staleOffsets(index.CleanFrom, maxOffset) {
+		if offset < index.From {
+			s.deleteMarkers(offset, index.From-1)
+		} else {
+			s.refresh(st.segmentAt(offset), offset)
+		}
+		return
+	}
+	index.Stale, index.CleanAt, index.CleanFrom = false, 0, 0
+	for range st.staleOffsets(0, maxOffset) {
+		index.Stale, index.CleanAt = true, s.Now+staleDelay
+		break
+	}
+}
+
+// removeTrimmed removes the entries that the log no longer has, or as many of them as fit into the step.
+func (s *Step) removeTrimmed() {
+	st, index, first := s.store(), s.Head.Search, s.Head.First
+	s.changed = true
+	for n := 0; index.From < first && index.From <= index.To; n++ {
+		if n == maxTrimmedSegments {
+			return
+		}
+		seg := st.segmentAt(index.From)
+		if s.Out.Writes = st.appendDelete(s.Out.Writes, seg); seg.To >= first {
+			s.Out.Writes = st.appendPut(s.Out.Writes, st.load(seg).filter(first, seg.To, nil))
+		}
+		index.From = seg.To + 1
+	}
+	index.From, index.To, index.CleanFrom = first, max(index.To, first-1), 1
+}
+
+// deleteMarkers deletes a batch of the stale markers in an inclusive range.
+func (s *Step) deleteMarkers(from, to uint64) {
+	st := s.store()
+	for offset := range st.staleOffsets(from, to) {
+		s.Out.Writes = append(s.Out.Writes, core.Put{Row: st.row(OfStale, offset)})
+		if len(s.Out.Writes) == sizes.maxBatch {
+			return
+		}
+	}
+}
+
+// refresh indexes a batch of a segment's stale entries again, starting at an offset. If earlier edits have made the
+// segment too large, it splits the segment instead.
+func (s *Step) refresh(seg *Segment, from uint64) {
+	st := s.store()
+	old := st.load(seg)
+	s.Out.Writes = st.appendDelete(s.Out.Writes, seg)
+	if seg.Bytes > sizes.segment && seg.From < seg.To {
+		middle := (seg.From + seg.To) / 2
+		s.Out.Writes = st.appendPut(s.Out.Writes, old.filter(seg.From, middle, nil))
+		s.Out.Writes = st.appendPut(s.Out.Writes, old.filter(middle+1, seg.To, nil))
+		return
+	}
+	b, refreshed := newBatch(s.Fields), &offsetSet{}
+	refreshed.reset(seg)
+	for offset := range st.staleOffsets(from, seg.To) {
+		if !b.add(schema.ReadEntry(s.Rows, offset)) {
+			break
+		}
+		refreshed.add(offset)
+		s.Out.Writes = append(s.Out.Writes, core.Put{Row: st.row(OfStale, offset)})
+		s.Head.Search.CleanFrom = offset + 1
+	}
+	updated := old.filter(seg.From, seg.To, refreshed)
+	if len(b.occurrences) > 0 {
+		updated = merge(seg.From, seg.To, updated, b.segment(seg.From, seg.To))
+	}
+	s.Out.Writes = st.appendPut(s.Out.Writes, updated)
+}

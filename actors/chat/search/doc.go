@@ -1,0 +1,35 @@
+// Package search is the full-text index of a persistent room. It does no I/O. The index is stored in the room's own
+// rows, so it is replicated, moved and backed up with the log. Package query defines what matches.
+//
+// # The index only proposes
+//
+// A search reads every candidate as history would, and checks its current text. Results are therefore exact as long as
+// no match is missing from the candidates, which are:
+//
+//   - the entries that the index lists for the query's terms;
+//   - the entries after the indexed range, of which there are usually a few dozen;
+//   - stale entries, whose text has changed since they were indexed;
+//   - open streamed messages.
+//
+// # Segments
+//
+// A segment is an inverted index of a range of offsets. Its sorted terms are divided into pages, so looking up a word
+// or a prefix reads about one page. New entries become a small segment, and small segments are merged. A segment stays
+// small enough to be rewritten in one step, which is how stale and trimmed entries leave it. A million short messages
+// make about 200 segments.
+//
+// # Rebuilding
+//
+// An index is valid only for the tokenizer and the fields that it was built with, and only if it has seen every change
+// of the log. A release without search preserves the index but does not maintain it, which the seal in the room's head
+// reveals. An invalid index is deleted and built again. Until then, searches scan the log.
+//
+// # Files
+//
+//	rows.go       the rows, and reading and replacing segments
+//	pages.go      the encoding of terms and offsets
+//	build.go      building a segment from messages or from other segments
+//	step.go       keeping the index in step with the log
+//	clean.go      removing stale and trimmed entries
+//	find.go       searching
+package search

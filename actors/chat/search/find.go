@@ -1,0 +1,207 @@
+package search
+
+import (
+	"bytes"
+	"slices"
+
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
+	"muster/actors/chat/search/query"
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// StepWork is the work after which one step of a search stops, in microseconds. The edge node continues the search in
+// further steps, so the shard can do other work in between.
+const StepWork = 2000
+
+// Estimates of work; see link.WorkPerCommand.
+const (
+	workPerSeek     = 12 // reading a row by its key
+	workPerEntry    = 2  // decoding an entry
+	textPerWork     = 64 // bytes of a message
+	indexPerWork    = 512
+	offsetsPerWork  = 128
+	scanChunk       = 32 // entries that are read together
+	scanChunkBytes  = 32 << 10
+	enoughNarrowing = 1 // candidates that are cheaper to read than another term is to look up
+)
+
+// Request is one step of a search in one room.
+type Request struct {
+	Query  *query.Query
+	Fields *query.Fields
+	Reader history.Reader
+	Before uint64           // see query.Position
+	Page   history.PageSize // of the result
+	Work   int              // the step stops after this much work, but always makes progress
+}
+
+// Find returns the next matches, newest first, and the work that they took. The reply's Next is a query.Position.
+func Find(h *schema.Head, r Request) (reply *wire.SearchReply, work int) {
+	f := &finder{Request: r, head: h, first: max(h.First, r.Reader.Floor, 1), terms: slices.Clone(r.Query.Terms)}
+	f.extractor.Fields = r.Fields
+	if f.Before == 0 || f.Before > h.Offset {
+		f.Before = h.Offset + 1
+	}
+	scanFrom := f.first
+	if isValid(h, r.Fields) {
+		f.store, scanFrom = store{r.Reader.Rows, h.Search.Build}, max(f.first, h.Search.To+1)
+	}
+	for f.Before > scanFrom && !f.isDone() {
+		f.scan(max(scanFrom, f.Before-min(f.Before, scanChunk)))
+	}
+	if !f.isDone() {
+		for _, seg := range f.store.segmentsFrom(f.Before - 1) {
+			if f.searchSegment(seg); f.isDone() {
+				break
+			}
+		}
+	}
+	reply = &wire.SearchReply{Messages: f.matches}
+	if f.Before > f.first {
+		reply.Next = query.Position{Before: f.Before, At: f.newestRemaining()}.String()
+	}
+	return reply, f.work
+}
+
+// finder runs a Request. It lowers Before as it goes.
+type finder struct {
+	Request
+	head      *schema.Head
+	first     uint64 // the oldest entry that the caller can read
+	store     store
+	extractor query.Extractor
+	terms     []query.Term // in the order in which to look them up
+
+	matches     []*wire.RoomMessage
+	bytes, work int
+
+	candidates, found offsetSet // reused, as is offsets
+	offsets           []uint64
+}
+
+func (f *finder) isDone() bool {
+	return f.Before <= f.first || len(f.matches) >= f.Page.Entries || f.bytes >= f.Page.Bytes || f.work >= f.Work
+}
+
+// newestRemaining returns an upper bound for the time of the entries that are left.
+func (f *finder) newestRemaining() uint64 {
+	if n := len(f.matches); n > 0 && f.matches[n-1].Offset == f.Before {
+		return f.matches[n-1].At
+	}
+	return f.read(f.Before - 1).GetMessage().GetAt()
+}
+
+func (f *finder) read(offset uint64) *schema.Entry {
+	f.work += workPerSeek
+	return schema.ReadEntry(f.Reader.Rows, offset)
+}
+
+// examine adds an entry to the matches if the caller sees it as a message that has the query's words. e may be nil.
+func (f *finder) examine(offset uint64, e *schema.Entry) {
+	f.Before, f.work = offset, f.work+workPerEntry
+	if e == nil || !e.IsMessage() || f.Reader.Hidden(e) {
+		return
+	}
+	m := f.Reader.Present(e)
+	text := f.extractor.Text(m)
+	if f.work += max(len(text), len(m.Body)) / textPerWork; f.Query.Matches(text) {
+		f.matches, f.bytes = append(f.matches, m), f.bytes+history.Weight(m)
+	}
+}
+
+// scan examines the entries down to an offset without the index. Rows can only be scanned forward, so it reads them
+// first. If they are too large for that, it reads the newest ones singly.
+func (f *finder) scan(from uint64) {
+	var chunk [scanChunk]*schema.Entry
+	size := uint64(0)
+	for at, e := range core.Scan[schema.Entry](f.Reader.Rows, schema.EntryRow(from), schema.EntryRow(f.Before-1)) {
+		if chunk[at.Offset-from], size = e, size+e.Size(); size > scanChunkBytes {
+			break
+		}
+	}
+	for f.work += workPerSeek; f.Before > from; {
+		offset := f.Before - 1
+		if chunk[offset-from] == nil {
+			chunk[offset-from] = f.read(offset)
+		}
+		if f.examine(offset, chunk[offset-from]); f.isDone() {
+			return
+		}
+	}
+}
+
+// searchSegment examines the remaining candidates in a segment.
+func (f *finder) searchSegment(seg *Segment) {
+	f.proposeCandidates(seg)
+	for offset := range f.candidates.descending {
+		if offset < f.first {
+			break
+		}
+		if offset < f.Before {
+			if f.examine(offset, f.read(offset)); f.isDone() {
+				return
+			}
+		}
+	}
+	f.Before = seg.From
+}
+
+// proposeCandidates sets candidates to the entries of a segment that can match.
+func (f *finder) proposeCandidates(seg *Segment) {
+	for i, term := range f.terms {
+		if i == 0 {
+			f.lookUp(seg, term, &f.candidates)
+		} else {
+			f.lookUp(seg, term, &f.found)
+			f.candidates.intersect(&f.found)
+		}
+		if f.candidates.count() <= enoughNarrowing {
+			copy(f.terms[1:], f.terms[:i]) // it is probably decisive in the next segment too
+			f.terms[0] = term
+			break
+		}
+	}
+	for _, stream := range f.head.Streams {
+		if seg.From <= stream.Offset && stream.Offset <= seg.To {
+			f.candidates.add(stream.Offset)
+		}
+	}
+	if f.head.Search.Stale {
+		f.work += workPerSeek
+		for offset := range f.store.staleOffsets(seg.From, min(seg.To, f.Before-1)) {
+			f.candidates.add(offset)
+		}
+	}
+}
+
+// lookUp sets found to the entries of a segment that have a term.
+func (f *finder) lookUp(seg *Segment, term query.Term, found *offsetSet) {
+	found.reset(seg)
+	f.work++
+	wanted := func(text []byte) bool {
+		return bytes.HasPrefix(text, term.Text) && (term.Prefix || len(text) == len(term.Text))
+	}
+	start, isBound := slices.BinarySearchFunc(seg.Bounds, term.Text, bytes.Compare)
+	if !isBound && start > 0 {
+		start--
+	}
+	for page := start; page < len(seg.Bounds) && (page == start || wanted(seg.Bounds[page])); page++ {
+		terms := f.store.readPage(seg, page)
+		f.work += workPerSeek + len(terms)/indexPerWork
+		for r := (termReader{from: seg.From, pages: [][]byte{terms}}); r.next(); {
+			if bytes.Compare(r.term, term.Text) < 0 {
+				continue
+			}
+			if !wanted(r.term) {
+				return
+			}
+			f.offsets = r.appendOffsets(f.offsets[:0])
+			f.work += len(f.offsets) / offsetsPerWork
+			for _, offset := range f.offsets {
+				found.add(offset)
+			}
+		}
+	}
+}

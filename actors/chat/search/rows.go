@@ -1,0 +1,116 @@
+package search
+
+import (
+	"fmt"
+	"iter"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+)
+
+// Key prefixes of the index's rows. Each ID starts with SearchIndex.Build. A step can still read rows whose range
+// deletion is not committed, so a new index must not reuse the keys of the previous one.
+const (
+	OfSegment = 'g' // by first offset, in descending order, so that a scan yields the newest first
+	OfPage    = 'p' // by the segment's first offset and the page's number
+	OfStale   = 'u' // by offset
+)
+
+var rowKinds = []byte{OfSegment, OfPage, OfStale}
+
+// maxOffset is the highest offset that fits into a key.
+const maxOffset = 1<<48 - 1
+
+// store gives access to the rows of one index.
+type store struct {
+	rows  core.Rows
+	build int64
+}
+
+func (st store) row(kind byte, number uint64) core.Row {
+	return core.Row{Kind: kind, ID: fmt.Sprintf("%011x%012x", st.build, number)}
+}
+
+func (st store) segmentRow(from uint64) core.Row { return st.row(OfSegment, maxOffset-from) }
+
+func (st store) pageRow(seg *Segment, page int) core.Row {
+	return core.Row{Kind: OfPage, ID: fmt.Sprintf("%011x%012x%03x", st.build, seg.From, page)}
+}
+
+// segmentsFrom yields the segment that contains an offset, and then the older ones.
+func (st store) segmentsFrom(offset uint64) iter.Seq2[core.Row, *Segment] {
+	return core.Scan[Segment](st.rows, st.segmentRow(offset), st.segmentRow(0))
+}
+
+// segmentAt returns the segment that contains an offset in the indexed range.
+func (st store) segmentAt(offset uint64) *Segment {
+	for _, seg := range st.segmentsFrom(offset) {
+		return seg
+	}
+	panic("search: the index has a gap")
+}
+
+func (st store) readPage(seg *Segment, page int) []byte {
+	return core.Read[Page](st.rows, st.pageRow(seg, page)).Terms
+}
+
+// load reads all pages of a segment.
+func (st store) load(seg *Segment) *segment {
+	loaded := &segment{Segment: seg}
+	for _, page := range core.Scan[Page](st.rows, st.pageRow(seg, 0), st.pageRow(seg, len(seg.Bounds))) {
+		loaded.pages = append(loaded.pages, page.Terms)
+	}
+	return loaded
+}
+
+// staleOffsets yields the stale entries in an inclusive range, in ascending order.
+func (st store) staleOffsets(from, to uint64) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		st.rows.Each(st.row(OfStale, from), st.row(OfStale, to), func(_ core.Row, read func(proto.Message)) bool {
+			stale := &Stale{}
+			read(stale)
+			return yield(stale.Offset)
+		})
+	}
+}
+
+// appendDelete appends the writes that delete a segment.
+func (st store) appendDelete(writes []core.Put, seg *Segment) []core.Put {
+	for page := range seg.Bounds {
+		writes = append(writes, core.Put{Row: st.pageRow(seg, page)})
+	}
+	return append(writes, core.Put{Row: st.segmentRow(seg.From)})
+}
+
+// appendPut appends the writes that store a segment.
+func (st store) appendPut(writes []core.Put, seg *segment) []core.Put {
+	for page, terms := range seg.pages {
+		writes = append(writes, core.Put{Row: st.pageRow(seg.Segment, page), Value: &Page{Terms: terms}})
+	}
+	return append(writes, core.Put{Row: st.segmentRow(seg.From), Value: seg.Segment})
+}
+
+// allRows returns the inclusive range of the rows of a kind, whichever index they belong to.
+func allRows(kind byte) (from, through core.Row) {
+	return core.Row{Kind: kind}, core.Row{Kind: kind, ID: "\xff"}
+}
+
+// DeleteAll deletes the rows of all of a room's indexes, by calling deleteRows with inclusive ranges.
+func DeleteAll(deleteRows func(from, through core.Row)) {
+	for _, kind := range rowKinds {
+		deleteRows(allRows(kind))
+	}
+}
+
+// hasRows reports whether a room has rows of any index. A release without search leaves them when it ends the room.
+func hasRows(rows core.Rows) (found bool) {
+	for _, kind := range rowKinds {
+		from, through := allRows(kind)
+		rows.Each(from, through, func(core.Row, func(proto.Message)) bool {
+			found = true
+			return false
+		})
+	}
+	return found
+}

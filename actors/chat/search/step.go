@@ -1,0 +1,204 @@
+package search
+
+import (
+	"slices"
+
+	"muster/actors/chat/schema"
+	"muster/actors/chat/search/query"
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// Delays in ms. They let one step handle many changes.
+const (
+	batchDelay   = 1000   // from sizes.minBatch new entries to their segment
+	busyDelay    = 2      // the same, from sizes.busyBatch
+	staleDelay   = 1000   // from an edit, deletion or erasure to its removal from the index
+	trimDelay    = 60_000 // the same for entries that retention has removed
+	lowDiskDelay = 60_000
+)
+
+// Step is the part of a room's step that maintains its index. It runs last, and finds out from the head and the writes
+// what has happened to the log, so no feature needs to know about search.
+//
+// It builds and rewrites segments only in a timer step that has written nothing else. That bounds the proposal, and
+// means that Rows shows the current log.
+type Step struct {
+	Now        int64 // Unix ms
+	Timer      bool  // the step's input is a timer
+	Head       *schema.Head
+	Rows       core.Rows
+	Out        *kernel.Output
+	Fields     *query.Fields // nil if the room's kind is not searchable
+	LowDisk    bool          // the index must not grow
+	DeleteRows func(from, through core.Row)
+
+	// WakeAt is when the room wants a timer that is not stored, or 0. It is updated by Run. A lost one does no harm.
+	WakeAt int64
+
+	changed bool // Head.Search must be stored
+}
+
+// seal returns a value that changes with every entry that is appended, erased or trimmed.
+func seal(h *schema.Head) uint64 { return h.Offset*0x9E3779B97F4A7C15 + h.Bytes }
+
+// CheckSeal invalidates the index in a head that has just been read, if another release has changed the log.
+func CheckSeal(h *schema.Head) {
+	if h.Search != nil && h.Search.Seal != seal(h) {
+		h.Search.Format = 0
+	}
+}
+
+// isValid reports whether a room has an index that can be used for the fields, which may be nil.
+func isValid(h *schema.Head, fields *query.Fields) bool {
+	return fields != nil && h.Search.GetFormat() == fields.Format
+}
+
+// unindexed returns the number of retained entries after the indexed range.
+func unindexed(h *schema.Head) uint64 {
+	return h.Offset - min(h.Offset, max(h.Search.GetTo(), max(h.First, 1)-1))
+}
+
+// NextTimer returns when a room's index needs a stored timer, in Unix ms, or 0.
+func NextTimer(h *schema.Head) int64 {
+	return core.Earlier(h.Search.GetIndexAt(), h.Search.GetCleanAt())
+}
+
+// NeedsTimer reports whether a timer would build or delete a room's index, although none may be stored. That happens
+// when the setting search changes, and after a release without search has led the room.
+func NeedsTimer(h *schema.Head, rows core.Rows, fields *query.Fields) bool {
+	if h.Search == nil {
+		return fields != nil && (unindexed(h) >= sizes.minBatch || hasRows(rows))
+	}
+	return !isValid(h, fields) || unindexed(h) >= sizes.minBatch
+}
+
+// Run updates the index, and reports whether the head must be stored.
+func (s *Step) Run() (headChanged bool) {
+	h, wrote := s.Head, len(s.Out.Writes) > 0
+	if s.markStale(); s.Timer {
+		s.handleTimer(wrote)
+	} else {
+		s.planWake()
+	}
+	index := h.Search
+	if index == nil {
+		return s.changed
+	}
+	if index.From < h.First && index.CleanAt == 0 && (wrote || s.Timer) {
+		index.CleanAt, s.changed = s.Now+trimDelay, true
+	}
+	if next := NextTimer(h); s.Timer && next != 0 && next <= s.Now+1 {
+		s.Out.Unfinished = true
+	}
+	index.Seal = seal(h) // whatever changes the seal also stores the head
+	return s.changed
+}
+
+func (s *Step) store() store { return store{s.Rows, s.Head.Search.Build} }
+
+// Estimates of the work that a step causes later, in microseconds, which are charged to its caller.
+const (
+	indexBytesPerWork = 25   // bytes of text that are indexed in one microsecond
+	maxRewriteWork    = 3000 // for a segment of the full size
+)
+
+// markStale marks the indexed entries whose text the step has changed.
+func (s *Step) markStale() {
+	index, rewriteWork := s.Head.Search, uint64(0)
+	sameText := func(a, b *wire.RoomMessage) bool { return a.Body == b.Body && a.Text == b.Text }
+	for _, p := range s.Out.Writes {
+		e, isEntry := p.Value.(*schema.Entry)
+		switch {
+		case !isEntry:
+		case p.Offset == s.Head.Offset && p.Offset > index.GetTo():
+			s.Out.Work += len(e.Message.Body) / indexBytesPerWork
+		case p.Offset > index.GetTo():
+		case !slices.EqualFunc(indexedContents(schema.ReadEntry(s.Rows, p.Offset)), indexedContents(e), sameText):
+			marker := core.Put{Row: s.store().row(OfStale, p.Offset), Value: &Stale{Offset: p.Offset}}
+			s.Out.Writes = append(s.Out.Writes, marker)
+			index.Stale, index.CleanAt, s.changed = true, core.Earlier(index.CleanAt, s.Now+staleDelay), true
+			rewriteWork = max(rewriteWork, index.To-p.Offset) // older segments are larger
+		}
+	}
+	s.Out.Work += int(min(rewriteWork, maxRewriteWork))
+}
+
+// planWake asks for a timer if the index has work to do.
+func (s *Step) planWake() {
+	switch n := unindexed(s.Head); {
+	case s.Head.Search != nil && !isValid(s.Head, s.Fields):
+		s.WakeAt = core.Earlier(s.WakeAt, s.Now+busyDelay)
+	case s.LowDisk:
+	case n >= sizes.busyBatch:
+		s.WakeAt = core.Earlier(s.WakeAt, s.Now+busyDelay)
+	case n >= sizes.minBatch:
+		s.WakeAt = core.Earlier(s.WakeAt, s.Now+batchDelay)
+	}
+}
+
+// handleTimer does one piece of work, unless the step has already written something.
+func (s *Step) handleTimer(wrote bool) {
+	if wrote {
+		return
+	}
+	s.WakeAt = 0
+	if !isValid(s.Head, s.Fields) {
+		s.restart()
+		return
+	}
+	h, index := s.Head, s.Head.Search
+	switch behind := unindexed(h) >= sizes.minBatch; {
+	case behind && h.First > index.To+1: // the next segment would leave a gap
+		s.removeTrimmed()
+	case index.CleanAt != 0 && index.CleanAt <= s.Now:
+		s.clean()
+	case behind && !s.LowDisk:
+		s.indexBatch()
+	}
+	next := s.Now + 1
+	if unindexed(h) < sizes.minBatch {
+		next = 0
+	} else if s.LowDisk {
+		next = s.Now + lowDiskDelay
+	}
+	s.changed = s.changed || len(s.Out.Writes) > 0 || next != index.IndexAt
+	index.IndexAt = next
+}
+
+// restart deletes whatever index the room has, and begins a new one if the room needs it.
+func (s *Step) restart() {
+	h, old := s.Head, s.Head.Search
+	if old != nil || hasRows(s.Rows) {
+		DeleteAll(s.DeleteRows)
+	}
+	if h.Search = nil; s.Fields != nil && unindexed(h) >= sizes.minBatch {
+		h.Search = &schema.SearchIndex{
+			Format: s.Fields.Format, Build: max(s.Now, old.GetBuild()+1), From: h.First, To: h.First - 1,
+			IndexAt: s.Now + 1,
+		}
+	}
+	s.changed = s.changed || h.Search != old
+}
+
+// indexBatch adds the next entries to the index, and merges the newest segments if that is due.
+func (s *Step) indexBatch() {
+	st, index, b := s.store(), s.Head.Search, newBatch(s.Fields)
+	from, to := index.To+1, min(s.Head.Offset, index.To+uint64(sizes.maxBatch))
+	for at, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(to)) {
+		if !b.add(e) {
+			to = at.Offset - 1
+			break
+		}
+	}
+	added := b.segment(from, to)
+	if older := st.chooseMerge(added.Segment); len(older) > 0 {
+		var parts []*segment
+		for _, seg := range slices.Backward(older) {
+			parts, s.Out.Writes = append(parts, st.load(seg)), st.appendDelete(s.Out.Writes, seg)
+		}
+		added = merge(parts[0].From, to, append(parts, added)...)
+	}
+	s.Out.Writes, index.To = st.appendPut(s.Out.Writes, added), to
+}

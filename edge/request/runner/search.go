@@ -1,0 +1,202 @@
+package runner
+
+import (
+	"cmp"
+	"hash/crc32"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/search/query"
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/request"
+)
+
+// The bounds of one page of a search.
+const (
+	defaultSearchLimit = 20
+	searchBytes        = 256 << 10
+	searchWork         = 100_000 // microseconds; see link.WorkPerCommand
+
+	// A round asks at most this many rooms. Those of one shard share the work of one step.
+	roomsPerRound = 256
+	roomsPerShard = 8
+)
+
+// search is a running search. It asks rooms for short steps, in rounds, and merges their matches by time.
+//
+// A match enters the page only when no room can still have a newer one. Every room thus contributes a gapless run of
+// its matches, and the cursor only needs to hold where each unfinished room continues.
+type search struct {
+	*Run
+	from       request.Caller
+	request    *wire.Search
+	room       string // empty for all of the user's conversations
+	affordable func() bool
+
+	rooms       []*searchedRoom // those that can have more matches
+	page        wire.SearchReply
+	bytes, work int
+}
+
+// searchedRoom is the progress of a search in one room.
+type searchedRoom struct {
+	id      string
+	matches []*wire.RoomMessage // found, but not in the page yet
+	next    query.Position      // after matches
+	done    bool                // there is nothing after matches
+}
+
+// start is the position of a room that has not been asked yet.
+var start = query.Position{At: wire.NoEnd}
+
+// position returns where the next page would continue.
+func (r *searchedRoom) position() query.Position {
+	if len(r.matches) > 0 {
+		return query.Position{Before: r.matches[0].Offset + 1, At: r.matches[0].At}
+	}
+	return r.next
+}
+
+func newestFirst(a, b *searchedRoom) int {
+	return cmp.Or(cmp.Compare(b.position().At, a.position().At), cmp.Compare(a.id, b.id))
+}
+
+// Search runs the command search, in the rooms that only allows. It ends the page early once affordable returns false.
+func (r *Run) Search(from request.Caller, only request.Only, affordable func() bool) {
+	m := r.Command.GetSearch()
+	s := &search{Run: r, from: from, request: m, room: request.SearchedRoom(from, m), affordable: affordable}
+	if s.room != "" {
+		s.begin([]string{s.room})
+		return
+	}
+	r.Transport.Gather([]*link.Up{request.ListOf(from.App, from.User)}, func(responses []*link.Down) {
+		if err := r.Transport.Refusal(responses[0]); err != nil {
+			r.Transport.Finish(nil, err)
+			return
+		}
+		var rooms []string
+		for _, c := range request.Listed(responses[0]) {
+			if only.Has(c.Room) {
+				rooms = append(rooms, c.Room)
+			}
+		}
+		s.begin(rooms)
+	})
+}
+
+// begin starts the page in some rooms, or in those of them that the cursor has.
+func (s *search) begin(rooms []string) {
+	positions, valid := decodeSearchCursor(s.request.After, s.checksum())
+	if !valid {
+		s.Transport.Finish(nil, request.Bad("search.after: must be the next of a page of the same search").Wire())
+		return
+	}
+	for _, id := range rooms {
+		if s.request.After == "" {
+			s.rooms = append(s.rooms, &searchedRoom{id: id, next: start})
+		} else if at, ok := positions[hashRoom(id)]; ok {
+			s.rooms = append(s.rooms, &searchedRoom{id: id, next: at})
+		}
+	}
+	if len(s.rooms) > request.MaxSearchRooms {
+		const tooMany = "search: the user has more than %d conversations; search one room at a time"
+		s.Transport.Finish(nil, request.Over(tooMany, request.MaxSearchRooms).Wire())
+		return
+	}
+	s.advance()
+}
+
+// checksum ties a cursor to its search.
+func (s *search) checksum() uint16 {
+	return uint16(crc32.ChecksumIEEE([]byte(s.room + " " + s.request.Query)))
+}
+
+// missing returns how many more messages the page can take.
+func (s *search) missing() int {
+	if s.bytes >= searchBytes {
+		return 0
+	}
+	return int(cmp.Or(s.request.Limit, defaultSearchLimit)) - len(s.page.Messages)
+}
+
+// advance moves matches into the page, and then finishes it or starts another round.
+func (s *search) advance() {
+	for {
+		s.rooms = slices.DeleteFunc(s.rooms, func(r *searchedRoom) bool { return r.done && len(r.matches) == 0 })
+		if len(s.rooms) == 0 || s.missing() == 0 {
+			break
+		}
+		newest := slices.MinFunc(s.rooms, newestFirst)
+		if len(newest.matches) == 0 {
+			break
+		}
+		s.page.Messages, s.bytes = append(s.page.Messages, newest.matches[0]), s.bytes+proto.Size(newest.matches[0])
+		newest.matches = newest.matches[1:]
+	}
+	slices.SortFunc(s.rooms, newestFirst)
+	if len(s.rooms) > 0 && s.missing() > 0 && (s.work == 0 || s.work < searchWork && s.affordable()) {
+		s.runRound()
+		return
+	}
+	s.page.Next = encodeSearchCursor(s.rooms, s.checksum())
+	s.Transport.Finish(&wire.Reply{Id: s.Command.Id, Body: &wire.Reply_Search{Search: &s.page}}, nil)
+}
+
+// runRound asks the rooms that can contribute to the page. Those with newer matches are asked for more.
+func (s *search) runRound() {
+	var asked []*searchedRoom
+	var steps []*wire.Search
+	var sharing [link.Shards]int
+	shardOf := func(r *searchedRoom) uint32 { return link.ShardOf(s.from.App, link.KindRoom, r.id) }
+	for rank, r := range s.rooms {
+		wanted := min(s.missing(), s.missing()/(rank+1)+1) - len(r.matches)
+		if r.next == start {
+			wanted = max(s.missing()/len(s.rooms), 1)
+		} else if rank >= s.missing() {
+			break
+		}
+		if r.done || wanted <= 0 || sharing[shardOf(r)] == roomsPerShard {
+			continue
+		}
+		sharing[shardOf(r)]++
+		step := &wire.Search{Query: s.request.Query, Room: r.id, Limit: uint32(wanted), After: r.next.String()}
+		if asked, steps = append(asked, r), append(steps, step); len(asked) == roomsPerRound {
+			break
+		}
+	}
+	queries := make([]*link.Up, len(asked))
+	for i, r := range asked {
+		queries[i] = request.SearchStep(s.from, steps[i], sharing[shardOf(r)])
+	}
+	s.Transport.Gather(queries, func(responses []*link.Down) {
+		for i, d := range responses {
+			if err := s.receive(asked[i], d); err != nil {
+				s.Transport.Finish(nil, err)
+				return
+			}
+		}
+		s.advance()
+	})
+}
+
+// receive adds a room's response to its progress. It returns an error if the search cannot be exact without the room.
+func (s *search) receive(r *searchedRoom, d *link.Down) *wire.Error {
+	s.work += link.WorkPerRoom + d.Work()
+	step := d.GetActed().GetReply().GetSearch()
+	switch code := d.GetActed().GetCode(); {
+	case code == link.Code_BAD_REQUEST: // the room's leader does not know the command
+		return request.NotUpgraded("search").Wire()
+	case s.room == "" && (code == link.Code_NOT_FOUND || code == link.Code_ENDED): // the list lags behind
+	case step == nil:
+		return cmp.Or(s.Transport.Refusal(d), wire.CodeMoving.Error("", request.RetryDelay))
+	case step.Skipped > 0 && s.room != "":
+		const disabled = "search: rooms of the kind %s are not searchable; add it to the server's setting search"
+		return request.Bad(disabled, wire.KindOf(s.room)).Wire()
+	}
+	s.page.Skipped += step.GetSkipped()
+	r.matches = append(r.matches, step.GetMessages()...)
+	r.next, r.done = query.ParsePosition(step.GetNext()), step.GetNext() == ""
+	return nil
+}

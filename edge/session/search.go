@@ -1,0 +1,46 @@
+package session
+
+import (
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/conn"
+	"muster/edge/request"
+)
+
+// maxSearches is the number of a user's searches that can run at once. Their cost is known only afterwards.
+const maxSearches = 2
+
+// searchCommand starts a search. Searches can use only the spare half of the user's budget of work, so that searching
+// while typing does not get the user's messages rejected.
+func (sv *Service) searchCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	switch wait := s.SpareWorkWait(); {
+	case wait > 0:
+		s.RejectWork(c.Id, wait)
+	case userOf(s.User).searches >= maxSearches:
+		s.Reject(c.Id, wire.CodeBusy.Error("the user's earlier searches have not finished", request.RetryDelay))
+	default:
+		userOf(s.User).searches++
+		x := socketSearch{sv.newSocketCommand(s, c)}
+		x.Transport = x
+		x.Search(sv.caller(s), AllowedRooms(s), func() bool { return !s.Closing() && s.HasSpareWork() })
+	}
+	return nil
+}
+
+// socketSearch is the transport of a search. It runs in the home hub whenever it is not gathering.
+type socketSearch struct{ *socketCommand }
+
+// Gather also charges the work that is free for an ordinary command, because a search sends hundreds of queries.
+func (x socketSearch) Gather(queries []*link.Up, then func([]*link.Down)) {
+	x.socketCommand.Gather(queries, func(responses []*link.Down) {
+		for _, d := range responses {
+			x.s.ChargeBackgroundWork(link.WorkPerRoom + min(d.Work(), link.WorkPerCommand))
+		}
+		then(responses)
+	})
+}
+
+func (x socketSearch) Finish(r *wire.Reply, err *wire.Error) {
+	userOf(x.s.User).searches--
+	x.socketCommand.Finish(r, err)
+}
