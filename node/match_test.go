@@ -37,7 +37,7 @@ func newGamer(ctx context.Context, t *testing.T, n *node.Node, user, attributes 
 	must(0, err)
 	t.Cleanup(func() { ws.CloseNow() })
 	g := &gamer{t: t, ctx: ctx, ws: ws}
-	g.want(user, `"connect":{"token":%q,"device_id":"d"}`, gamerToken(user, attributes))
+	g.want(user, `"connect":{"token":%q,"device_id":%q}`, gamerToken(user, attributes), newID())
 	return g
 }
 

@@ -93,6 +93,8 @@ func TestTicketsFollowTheLatestToken(t *testing.T) {
 	cid.want("waiting", `"queue.join":{"pool":"quad"}`)
 	dee.want("waiting", `"queue.join":{"pool":"quad"}`)
 
+	newGamer(ctx, t, n, "cid", high)
+	cid.want("waiting", `"queue.join":{"pool":"quad"}`) // the older session brings its rating back
 	ann.want("refresh", `"refresh":{"token":%q}`, gamerToken("ann", high))
 	cid.want("refresh", `"refresh":{"token":%q}`, gamerToken("cid", high))
 	newGamer(ctx, t, n, "bob", high)

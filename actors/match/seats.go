@@ -233,11 +233,8 @@ func (s *seatsStep) updateParties() {
 // may queue as a party. Otherwise a player could stay in a party to keep an old rating.
 func (s *seatsStep) forwardAttributes(m *seating.Message) {
 	for _, h := range s.all {
-		if h.Attributes != m.GetAttributes() {
-			h.Attributes = m.GetAttributes()
-			s.storeHold(h)
-			s.out.Send(h.holderKind(), h.holder, m)
-		}
+		s.storeHold(h) // messages are stored only with a write
+		s.out.Send(h.holderKind(), h.holder, m)
 	}
 }
 

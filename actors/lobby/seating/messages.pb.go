@@ -203,7 +203,6 @@ type Holding struct {
 	Recheck       bool                   `protobuf:"varint,93,opt,name=recheck,proto3" json:"recheck,omitempty"`                // for a ticket: send the current Pause, and no push
 	Paused        string                 `protobuf:"bytes,94,opt,name=paused,proto3" json:"paused,omitempty"`                   // only in the stored row of a ticket: the cause in the last Pause
 	ByOther       bool                   `protobuf:"varint,95,opt,name=by_other,json=byOther,proto3" json:"by_other,omitempty"` // for a seat: another user's client has requested it
-	Attributes    string                 `protobuf:"bytes,96,opt,name=attributes,proto3" json:"attributes,omitempty"`           // only in the stored row: the token's attributes that the holder was last sent
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -334,13 +333,6 @@ func (x *Holding) GetByOther() bool {
 		return x.ByOther
 	}
 	return false
-}
-
-func (x *Holding) GetAttributes() string {
-	if x != nil {
-		return x.Attributes
-	}
-	return ""
 }
 
 // Verdict is a seats actor's decision about a holding.
@@ -1636,7 +1628,7 @@ var File_actors_lobby_seating_messages_proto protoreflect.FileDescriptor
 
 const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\n" +
-	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\xd0\x03\n" +
+	"#actors/lobby/seating/messages.proto\x12\fmuster.lobby\x1a\x19clients/wire/muster.proto\"\xb0\x03\n" +
 	"\aHolding\x121\n" +
 	"\x05stage\x18\x01 \x01(\x0e2\x1b.muster.lobby.Holding.StageR\x05stage\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x14\n" +
@@ -1651,10 +1643,7 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\x04pool\x18\\ \x01(\tR\x04pool\x12\x18\n" +
 	"\arecheck\x18] \x01(\bR\arecheck\x12\x16\n" +
 	"\x06paused\x18^ \x01(\tR\x06paused\x12\x19\n" +
-	"\bby_other\x18_ \x01(\bR\abyOther\x12\x1e\n" +
-	"\n" +
-	"attributes\x18` \x01(\tR\n" +
-	"attributes\",\n" +
+	"\bby_other\x18_ \x01(\bR\abyOther\",\n" +
 	"\x05Stage\x12\r\n" +
 	"\tREQUESTED\x10\x00\x12\t\n" +
 	"\x05TAKEN\x10\x01\x12\t\n" +
